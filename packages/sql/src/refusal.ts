@@ -3,11 +3,11 @@
  * becomes an SqlError with line, column and caret.
  */
 import { SqlError } from "./parser/sql-error.ts";
-import type { Node, Place } from "./parser/tree.ts";
+import type { Node, TextRange } from "./parser/tree.ts";
 
 export class Refusal extends Error {
   override readonly name = "Refusal";
-  readonly at: Place;
+  readonly at: TextRange;
 
   constructor({ at }: Node, reason: string) {
     super(reason);
@@ -16,7 +16,7 @@ export class Refusal extends Error {
 }
 
 /** Runs `work` on the tree of that text, and converts a Refusal to an SqlError. */
-export function inText<Result>(text: string, work: () => Result): Result {
+export function withSqlErrors<Result>(text: string, work: () => Result): Result {
   try {
     return work();
   } catch (error) {

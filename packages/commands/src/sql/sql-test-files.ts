@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { functionsWith, readTestFile, runTest, SqlError, type TestOutcome } from "@samsa/sql";
+import { createFunctionRegistry, readTestFile, runTest, SqlError, type TestOutcome } from "@samsa/sql";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
@@ -21,7 +21,7 @@ export async function runTestFiles(
   const files = paths.flatMap((path) => filesAt(resolveFromCallerDirectory(path)));
   if (files.length === 0) throw new StartError("No test files found; their names end with .sql.");
   const own = directory === undefined ? [] : await loadCustomFunctions(directory);
-  const functions = functionsWith(createRealWorld({ logger: silentLogger }), own);
+  const functions = createFunctionRegistry(createRealWorld({ logger: silentLogger }), own);
   const outcomes: FileOutcome[] = [];
   for (const path of files) {
     const file = relative(resolveFromCallerDirectory("."), path);

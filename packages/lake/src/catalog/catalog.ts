@@ -9,7 +9,7 @@ import { LakeError } from "../lake-error.ts";
 import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 import { applyUpdates, type CommitRequirement, checkRequirements, type MetadataUpdate } from "../table/updates.ts";
-import type { CatalogRights } from "../topics/permissions.ts";
+import type { CatalogPermissions } from "../topics/permissions.ts";
 import type { Tables } from "../topics/tables.ts";
 import { withoutMergeSnapshot } from "./merges-files.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
@@ -24,7 +24,7 @@ export interface CatalogRequest {
   readonly body: string;
 }
 
-export interface CatalogAnswer {
+export interface CatalogResponse {
   readonly status: number;
   /** JSON; undefined for none. */
   readonly body?: string;
@@ -62,10 +62,10 @@ export class Catalog {
   }
 
   /** Rejects with `LakeError`, `ObjectStoreError` or the error of `permissions`. */
-  async answer(
+  async handle(
     { method, path, query, client = "", body }: CatalogRequest,
-    permissions: CatalogRights,
-  ): Promise<CatalogAnswer> {
+    permissions: CatalogPermissions,
+  ): Promise<CatalogResponse> {
     const [first, name, tables, table, ...more] = path;
     const isRead = method === "GET" || method === "HEAD";
     if (first === "config" && name === undefined && isRead) return json({ defaults: {}, overrides: {}, endpoints });
@@ -106,7 +106,7 @@ export class Catalog {
   }
 
   /** A change by another engine, such as Spark when it merges files. */
-  async #commit(table: string, body: string, permissions: CatalogRights): Promise<CatalogAnswer> {
+  async #commit(table: string, body: string, permissions: CatalogPermissions): Promise<CatalogResponse> {
     const { requirements = [], updates = [] } = parsed(body);
     for (const update of updates) refuseReservedProperties(update);
     const { versions } = this.#tables.writerOf(table);
@@ -187,7 +187,7 @@ function readOnly(): LakeError {
   );
 }
 
-function loaded({ url, metadata }: TableVersion): CatalogAnswer {
+function loaded({ url, metadata }: TableVersion): CatalogResponse {
   // Settings for S3 in `config` would make DuckDB forget its own keys.
   return json({ "metadata-location": url, metadata, config: {} });
 }
@@ -221,10 +221,10 @@ function isUnsupported(path: readonly string[]): boolean {
   return /^(?:namespaces(?:\/[^/]+\/properties)?|tables\/rename)$/.test(path.join("/"));
 }
 
-function failure(status: number, type: string, message: string): CatalogAnswer {
+function failure(status: number, type: string, message: string): CatalogResponse {
   return { status, body: JSON.stringify({ error: { message, type, code: status } }) };
 }
 
-function json(value: object): CatalogAnswer {
+function json(value: object): CatalogResponse {
   return { status: 200, body: printJson(value) };
 }

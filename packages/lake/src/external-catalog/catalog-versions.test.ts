@@ -13,7 +13,7 @@ import type { TableVersion } from "../table/table-versions.ts";
 import { Warehouse } from "../table/warehouse.ts";
 import { FakeCatalog } from "../testing/fake-catalog.ts";
 import { MemoryStore } from "../testing/memory-store.ts";
-import { rowsIn } from "../testing/rows-of.ts";
+import { readSnapshotRows } from "../testing/rows-of.ts";
 import { jsonValue } from "../values/json-values.ts";
 import { CatalogClient } from "./catalog-client.ts";
 import type { CatalogSettings } from "./catalog-settings.ts";
@@ -104,7 +104,7 @@ test("with an external catalog, each record becomes exactly one row despite inje
   lake.store.fault = () => undefined;
   const versions = lake.versions();
   const { metadata } = await loaded(versions);
-  const rows = await rowsIn(versions.warehouse, metadata);
+  const rows = await readSnapshotRows(versions.warehouse, metadata);
   assert.equal(new Set(rows.map((row) => `${row.kafka_partition}-${row.kafka_offset}`)).size, 2 * recordsMax);
   assert.equal(rows.length, 2 * recordsMax);
   for (const row of rows) assert.equal(row[`column${Number(row.kafka_offset) >> 4}`], row.kafka_offset);
@@ -124,7 +124,7 @@ test("cleanup deletes unreferenced old files, but not the files of the external 
   assert.equal(await removeOrphans(versions.warehouse, versions, 10 * 86_400_000), 1);
   assert.equal(lake.store.objects.has(old), false);
   assert.equal(lake.store.objects.size, before - 1);
-  assert.equal((await rowsIn(versions.warehouse, metadata)).length, recordsMax);
+  assert.equal((await readSnapshotRows(versions.warehouse, metadata)).length, recordsMax);
 });
 
 test("a column that another engine adds concurrently causes a commit conflict", async () => {
@@ -157,7 +157,7 @@ test("a table in an external catalog can be reset to no rows and no offsets", as
   assert.deepEqual([metadata.snapshots, offsetsOf(metadata), topicOf(metadata)?.topicId], [[], new Map(), "2"]);
   assert.deepEqual(currentSchema(metadata).fields, columns);
   while (await writeSome(lake, versions, 0));
-  assert.equal((await rowsIn(versions.warehouse, (await loaded(versions)).metadata)).length, recordsMax);
+  assert.equal((await readSnapshotRows(versions.warehouse, (await loaded(versions)).metadata)).length, recordsMax);
 });
 
 test("an OAuth token that the catalog rejects is renewed", async () => {

@@ -25,7 +25,7 @@ export class Warehouse {
   }
 
   /** For messages. */
-  get place(): string {
+  get location(): string {
     return this.#store.location;
   }
 
@@ -52,7 +52,7 @@ export class Warehouse {
     if (await this.writeNew(url, bytes))
       throw new ObjectStoreError(
         "refused",
-        `${this.place} replaces existing objects although the request has If-None-Match: *, so tables would lose rows`,
+        `${this.location} replaces existing objects although the request has If-None-Match: *, so tables would lose rows`,
       );
     await this.delete([url]);
   }

@@ -10,10 +10,13 @@ type Row = Record<string, unknown>;
 
 export async function readTableRows(warehouse: Warehouse, table: string): Promise<Row[]> {
   const version = await new StoredVersions(warehouse, table).load();
-  return version === undefined ? [] : rowsIn(warehouse, version.metadata);
+  return version === undefined ? [] : readSnapshotRows(warehouse, version.metadata);
 }
 
-export async function rowsIn(warehouse: Warehouse, metadata: TableMetadata): Promise<Record<string, unknown>[]> {
+export async function readSnapshotRows(
+  warehouse: Warehouse,
+  metadata: TableMetadata,
+): Promise<Record<string, unknown>[]> {
   const snapshot = currentSnapshot(metadata);
   if (snapshot === undefined) return [];
   const rows = new Map<string, Row>();

@@ -1,7 +1,7 @@
 /** Who may read and change tables. */
 
 /** The requesting user's permissions for topics. A table has the permissions of its topic. */
-export interface CatalogRights {
+export interface CatalogPermissions {
   /** Returns those that the user may read. */
   readable(topics: readonly string[]): Promise<ReadonlySet<string>>;
   /** Rejects if the user has no permission, also if the topic is undefined because there is no such table. */

@@ -9,7 +9,7 @@ import { keysInMemoryMax } from "../latest/key-index.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
 import type { ValueReader } from "../values/value-reader.ts";
-import type { CatalogRights } from "./permissions.ts";
+import type { CatalogPermissions } from "./permissions.ts";
 import { type TableProblem, type TableState, tableProblemOf, tableStateOf } from "./table-state.ts";
 import { TableWriter } from "./table-writer.ts";
 import { TaskLimiter } from "./task-limiter.ts";
@@ -89,12 +89,12 @@ export class Tables {
   }
 
   /** Returns the names of the tables that the user may read. */
-  async visible(permissions: Pick<CatalogRights, "readable">): Promise<readonly string[]> {
+  async visible(permissions: Pick<CatalogPermissions, "readable">): Promise<readonly string[]> {
     const readable = await this.#readable(permissions);
     return [...new Set(readable.map(({ table }) => table.name))].sort();
   }
 
-  async #readable(permissions: Pick<CatalogRights, "readable">): Promise<readonly Kept[]> {
+  async #readable(permissions: Pick<CatalogPermissions, "readable">): Promise<readonly Kept[]> {
     const topics = await permissions.readable([...this.#kept.keys()]);
     return [...this.#kept.values()].filter(({ table }) => topics.has(table.topic));
   }
@@ -208,7 +208,7 @@ export class Tables {
   }
 
   /** Returns the tables that the user may read. */
-  async states(permissions: Pick<CatalogRights, "readable">): Promise<readonly TableState[]> {
+  async states(permissions: Pick<CatalogPermissions, "readable">): Promise<readonly TableState[]> {
     const readable = await this.#readable(permissions);
     return Promise.all(
       readable.toSorted((a, b) => (a.table.name < b.table.name ? -1 : 1)).map((each) => this.#stateOf(each)),

@@ -53,6 +53,7 @@ test("four ways lead to the same connector, and a Java class keeps its defaults 
     brokers: node.bootstrapServers,
     stateDirectory: join(folder, "state"),
     logger: silentLogger,
+    // The deprecated name of `sendToConnect` keeps working.
     askConnect: asker(),
   });
   const { connect: page } = connectWorkers({ url }, false);

@@ -1,6 +1,6 @@
 /** Requests from another SQL server of the same service the rows that only that server has. */
 import { createRealWorld, silentLogger, type TlsOptions } from "@samsa/env";
-import type { AskServer } from "@samsa/sql";
+import type { ForwardQuery } from "@samsa/sql";
 import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
 import { usualLimits } from "./limits.ts";
 import { linesOf } from "./lines-of.ts";
@@ -19,7 +19,7 @@ export interface AskOptions {
 }
 
 /** An endpoint that is not one of Samsa's SQL servers returns no rows, which the caller treats as an error. */
-export function serverAsker({ authorization, forwardedFor, tls }: AskOptions = {}): AskServer {
+export function serverAsker({ authorization, forwardedFor, tls }: AskOptions = {}): ForwardQuery {
   return async function* ({ endpoint, body, signal }) {
     const response = await createRealWorld({ logger: silentLogger }).http.stream({
       method: "POST",

@@ -4,7 +4,7 @@
  */
 import { ConnectService, serverUrl, WorkerResponseError } from "@samsa/commands/connect-service";
 import { readProperties } from "@samsa/commands/properties";
-import type { AskConnect } from "@samsa/sql";
+import type { SendToConnect } from "@samsa/sql";
 import { allRights, type Rights } from "../connect-server/rights.ts";
 import { visibleTo } from "../connect-server/viewer-responses.ts";
 import { accessTo } from "../http-security/access-to.ts";
@@ -19,7 +19,7 @@ interface ConnectUser {
 }
 
 /** `user`: undefined if the SQL server requires no login. */
-export type ConnectAsker = (user?: ConnectUser) => AskConnect;
+export type ConnectAsker = (user?: ConnectUser) => SendToConnect;
 
 /** Returns undefined if there is no worker. Throws `StartError` if its address is invalid. */
 export function connectAsker(

@@ -42,7 +42,7 @@ before(async () => {
     brokers: node.bootstrapServers,
     stateDirectory: join(folder, "state"),
     logger: silentLogger,
-    askConnect: asker(),
+    sendToConnect: asker(),
   });
 });
 after(async () => {

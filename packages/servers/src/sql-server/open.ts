@@ -23,12 +23,12 @@ export async function open(context: ServerContext, options: SqlServerOptions): P
     serviceId,
     stateDirectory: resolveFromCallerDirectory(options.stateDirectory),
     functions: options.functions === undefined ? [] : await loadCustomFunctions(options.functions),
-    askServer: serverAsker({ tls }),
+    forwardQuery: serverAsker({ tls }),
     readRules,
     logger: world.logger,
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(registry === undefined ? {} : { registry }),
-    ...(askConnectFor === undefined ? {} : { askConnect: askConnectFor() }),
+    ...(askConnectFor === undefined ? {} : { sendToConnect: askConnectFor() }),
   });
   const server = createSqlServer({
     ...http,

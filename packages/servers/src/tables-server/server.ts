@@ -1,7 +1,7 @@
 /** The HTTP server of the tables: Iceberg's REST catalog, and the state of the tables for `samsa tables` and the console. */
 
 import type { World } from "@samsa/env";
-import { Catalog, type CatalogAnswer, type Tables } from "@samsa/lake";
+import { Catalog, type CatalogResponse, type Tables } from "@samsa/lake";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
 import { HttpError } from "../http-security/http-error.ts";
@@ -40,7 +40,7 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
   const route = (
     method: "GET" | "HEAD" | "POST" | "PUT" | "DELETE",
     url: string,
-    answer: (request: FastifyRequest) => Promise<CatalogAnswer>,
+    answer: (request: FastifyRequest) => Promise<CatalogResponse>,
   ) =>
     server.route({
       method,
@@ -57,7 +57,7 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
       const path = (request.url.split("?")[0] ?? "").split("/").slice(2).map(decoded);
       const query = new URLSearchParams(/\?(.*)/.exec(request.url)?.[1]);
       const client = request.headers["x-client-version"]?.toString();
-      return catalog.answer({ method, path, query, client, body: String(request.body ?? "") }, rightsOf(request));
+      return catalog.handle({ method, path, query, client, body: String(request.body ?? "") }, rightsOf(request));
     });
   route("POST", tokenPath, async (request) => {
     const token = await signIn.issueToken(request, String(request.body ?? ""));

@@ -2,7 +2,7 @@
 
 import type { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
-import type { CatalogRights } from "@samsa/lake";
+import type { CatalogPermissions } from "@samsa/lake";
 import type { FastifyRequest } from "fastify";
 import { enterByRequest } from "../http-security/enter-by-request.ts";
 import { HttpError } from "../http-security/http-error.ts";
@@ -10,7 +10,7 @@ import type { People } from "../http-security/people.ts";
 import { credentialsInForm, Tokens } from "./tokens.ts";
 
 interface TablesVisit extends Disposable {
-  readonly rights: CatalogRights;
+  readonly rights: CatalogPermissions;
 }
 
 export interface SignIn {
@@ -20,7 +20,7 @@ export interface SignIn {
   issueToken(request: FastifyRequest, form: string): Promise<object>;
 }
 
-const allRights: CatalogRights = {
+const allRights: CatalogPermissions = {
   readable: async (topics) => new Set(topics),
   require: async () => {},
 };
@@ -52,7 +52,7 @@ export function signInAt(people: People, world: Pick<World, "clock" | "random">)
   };
 }
 
-function rightsOf(user: string, kafka: Kafka): CatalogRights {
+function rightsOf(user: string, kafka: Kafka): CatalogPermissions {
   const { acls } = kafka.admin();
   return {
     async readable(topics) {

@@ -7,8 +7,8 @@ import { printStatement } from "../parser/print-statement.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { AlterSource, DropSource } from "../parser/statements/change-source.ts";
 import type { CreateSource } from "../parser/statements/create-source.ts";
+import type { CreateType, DropType } from "../parser/statements/custom-types.ts";
 import type { InsertSelect } from "../parser/statements/insert.ts";
-import type { CreateType, DropType } from "../parser/statements/own-types.ts";
 import type { ControlQuery } from "../parser/statements/running-queries.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { Refusal } from "../refusal.ts";
@@ -16,14 +16,14 @@ import type { SourceProperties } from "../sources/source-properties.ts";
 import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { typeText } from "../values/sql-type.ts";
-import { type Catalogue, sourceCalled, withEntry, withoutEntry } from "./catalogue.ts";
+import { type Catalogue, findSource, withEntry, withoutEntry } from "./catalogue.ts";
 import { alterSource, dropSource } from "./change-source.ts";
 import { controlQuery } from "./control-query.ts";
 import { createSource } from "./create-source.ts";
 import type { DefaultFormats } from "./define-source.ts";
 import { planInsert } from "./derive-source.ts";
-import { queryOf } from "./new-query.ts";
-import type { Starts } from "./persistent-query.ts";
+import { createPersistentQuery } from "./new-query.ts";
+import type { StartOffsets } from "./persistent-query.ts";
 
 /** Statements that change the catalogue. All others only read it, or change the session. */
 export type CatalogueStatement =
@@ -42,12 +42,12 @@ export interface ApplyOptions {
   readonly formats: DefaultFormats;
   /** Settings of the session. */
   readonly properties: ReadonlyMap<string, string>;
-  readonly starts?: Starts | undefined;
+  readonly starts?: StartOffsets | undefined;
   /** The newest by default. */
   readonly version?: StatementVersion;
 }
 
-export interface Applied {
+export interface StatementOutcome {
   readonly catalogue: Catalogue;
   /** Human-readable. */
   readonly message: string;
@@ -89,13 +89,17 @@ export function planContext(
   return {
     functions,
     version,
-    source: (name) => sourceCalled(name, catalogue),
+    source: (name) => findSource(name, catalogue),
     resolveType: (type) => resolveType(type, catalogue.types),
   };
 }
 
 /** Throws a Refusal if the statement is invalid; the catalogue is unchanged then. */
-export function applyStatement(statement: CatalogueStatement, catalogue: Catalogue, options: ApplyOptions): Applied {
+export function applyStatement(
+  statement: CatalogueStatement,
+  catalogue: Catalogue,
+  options: ApplyOptions,
+): StatementOutcome {
   const context = planContext(catalogue, options.functions, options.version);
   switch (statement.type) {
     case "create source":
@@ -120,11 +124,11 @@ function insertSelect(
   catalogue: Catalogue,
   context: PlanContext,
   { number, properties, starts }: ApplyOptions,
-): Applied {
-  const target = sourceCalled(statement.into, catalogue);
+): StatementOutcome {
+  const target = findSource(statement.into, catalogue);
   const planned = planInsert(statement, target, context);
   const id = `INSERTQUERY_${number}`;
-  const query = queryOf({
+  const query = createPersistentQuery({
     id,
     statement: printStatement(statement),
     plan: planned,
@@ -140,7 +144,7 @@ function insertSelect(
   };
 }
 
-function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Catalogue): Applied {
+function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Catalogue): StatementOutcome {
   const type = resolveType(dataType, catalogue.types);
   if (catalogue.types.has(name.name)) {
     const message = `Type ${name.name} already exists.`;
@@ -153,7 +157,7 @@ function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Ca
   };
 }
 
-function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): Applied {
+function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): StatementOutcome {
   if (!catalogue.types.has(name.name)) {
     const message = `Type ${name.name} does not exist.`;
     if (isIfExists) return { catalogue, message };

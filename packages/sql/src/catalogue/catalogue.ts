@@ -28,7 +28,7 @@ export function withoutEntry<Value>(map: ReadonlyMap<string, Value>, name: strin
 }
 
 /** Throws a Refusal that suggests the closest name if there is no such source. */
-export function sourceCalled(name: Name, { sources }: Catalogue): Source {
+export function findSource(name: Name, { sources }: Catalogue): Source {
   const source = sources.get(name.name);
   if (source !== undefined) return source;
   const nearest = nearestName(name.name, sources.keys());
@@ -38,7 +38,7 @@ export function sourceCalled(name: Name, { sources }: Catalogue): Source {
 }
 
 /** Throws a Refusal that suggests the closest id if there is no such query. */
-export function queryCalled(id: Name, { queries }: Catalogue): PersistentQuery {
+export function findQuery(id: Name, { queries }: Catalogue): PersistentQuery {
   const query = queries.get(id.name);
   if (query !== undefined) return query;
   const nearest = nearestName(id.name, queries.keys());

@@ -1,19 +1,19 @@
 /** ALTER and DROP of streams and tables. */
 import type { AlterSource, DropSource } from "../parser/statements/change-source.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { takenNames } from "../plan/read-source.ts";
+import { pseudoColumnNames } from "../plan/read-source.ts";
 import { Refusal } from "../refusal.ts";
 import type { Source, SourceColumn } from "../sources/source.ts";
-import type { Applied } from "./apply-statement.ts";
-import { type Catalogue, queriesOf, sourceCalled, withEntry, withoutEntry } from "./catalogue.ts";
+import type { StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, findSource, queriesOf, withEntry, withoutEntry } from "./catalogue.ts";
 import { checkFormats } from "./define-source.ts";
 
 export function alterSource(
   { kind, name, addedColumns }: AlterSource,
   catalogue: Catalogue,
   context: PlanContext,
-): Applied {
-  const source = sourceCalled(name, catalogue);
+): StatementOutcome {
+  const source = findSource(name, catalogue);
   checkKind(source, kind, { name });
   if (source.isReadOnly)
     throw new Refusal(name, `${source.name} is read-only, because it was created with CREATE SOURCE.`);
@@ -25,7 +25,7 @@ export function alterSource(
   const columns = addedColumns.map((definition): SourceColumn => {
     const { name: column, role, dataType } = definition;
     if (role !== undefined) throw new Refusal(definition, "ADD COLUMN can only add value columns.");
-    if (takenNames.has(column.name) || source.columns.some((each) => each.name === column.name))
+    if (pseudoColumnNames.has(column.name) || source.columns.some((each) => each.name === column.name))
       throw new Refusal(column, `${source.name} already has a column ${column.name}.`);
     return { name: column.name, type: context.resolveType(dataType), role: "value" };
   });
@@ -40,10 +40,13 @@ export function alterSource(
 /**
  * Also terminates the query that created the source. Throws a Refusal that names the other queries which still use it.
  */
-export function dropSource({ kind, name, isIfExists, isTopicDeleted }: DropSource, catalogue: Catalogue): Applied {
+export function dropSource(
+  { kind, name, isIfExists, isTopicDeleted }: DropSource,
+  catalogue: Catalogue,
+): StatementOutcome {
   if (!catalogue.sources.has(name.name) && isIfExists)
     return { catalogue, message: `${kind === "STREAM" ? "Stream" : "Table"} ${name.name} does not exist.` };
-  const source = sourceCalled(name, catalogue);
+  const source = findSource(name, catalogue);
   checkKind(source, kind, { name });
   if (isTopicDeleted && source.isReadOnly)
     throw new Refusal(

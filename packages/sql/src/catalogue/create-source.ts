@@ -6,11 +6,11 @@ import type { PlanContext } from "../plan/plan-context.ts";
 import { planSelect } from "../plan/plan-select.ts";
 import { Refusal } from "../refusal.ts";
 import type { Source } from "../sources/source.ts";
-import type { Applied, ApplyOptions } from "./apply-statement.ts";
+import type { ApplyOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, queriesOf, withEntry } from "./catalogue.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
-import { queryOf, sourcesOf } from "./new-query.ts";
+import { createPersistentQuery, sourcesOf } from "./new-query.ts";
 import { checkReplacedQuery, checkReplacedSource } from "./replace.ts";
 import { topicPrefixOf } from "./settings.ts";
 
@@ -19,7 +19,7 @@ export function createSource(
   catalogue: Catalogue,
   context: PlanContext,
   options: ApplyOptions,
-): Applied {
+): StatementOutcome {
   const { name, kind, isIfNotExists, isReplacing, query } = create;
   const old = catalogue.sources.get(name.name);
   if (old !== undefined && !isReplacing) {
@@ -73,7 +73,7 @@ function withKeeper(
   };
   const id = `CST_${source.name}_${number}`;
   const planned = planSelect(all, { ...context, source: () => source }, undefined);
-  const query = queryOf({
+  const query = createPersistentQuery({
     id,
     statement: printStatement(create),
     plan: planned,
@@ -91,7 +91,7 @@ function createAs(
   catalogue: Catalogue,
   context: PlanContext,
   { number, formats, properties: settings, starts }: ApplyOptions,
-): Applied {
+): StatementOutcome {
   const { name, kind } = create;
   const old = catalogue.sources.get(name.name);
   const [writer, ...others] = old === undefined ? [] : queriesOf(old, catalogue).writers;
@@ -111,7 +111,7 @@ function createAs(
     checkReplacedQuery(writer.plan.step, planned.step, name);
   }
   const id = writer?.id ?? `${kind === "STREAM" ? "CSAS" : "CTAS"}_${name.name}_${number}`;
-  const query = queryOf({
+  const query = createPersistentQuery({
     id,
     statement: printStatement(create),
     plan: planned,

@@ -1,6 +1,6 @@
 /** CREATE STREAM and CREATE TABLE over a topic, with explicit columns. */
 
-import { formatOf, isOfRegistry, type Part } from "../formats/format-of.ts";
+import { formatOf, isRegistryFormat, type RecordPart } from "../formats/format-of.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { Subject } from "../formats/registry/subject.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
@@ -8,7 +8,7 @@ import type { ColumnDefinition } from "../parser/columns.ts";
 import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { Node } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { relationOf, takenNames } from "../plan/read-source.ts";
+import { pseudoColumnNames, relationOf } from "../plan/read-source.ts";
 import { rowTime } from "../plan/row-time.ts";
 import { Refusal } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn, type SourceColumnRole } from "../sources/source.ts";
@@ -43,7 +43,7 @@ export function defineSource(
     topic,
     ...withSchemas(
       formatsOf({
-        ...wrapping(columns, defaults, valueFormat, context),
+        ...resolveValueWrapping(columns, defaults, valueFormat, context),
         ...properties,
         keyFormat: properties.keyFormat ?? defaults.key ?? "KAFKA",
         valueFormat,
@@ -57,7 +57,7 @@ export function defineSource(
   };
   if (!hasKey && window !== undefined)
     throw new Refusal(name, `${name.name} has windows in its keys, but no key column.`);
-  if (envelope !== undefined && valueFormat !== "JSON" && !isOfRegistry(valueFormat))
+  if (envelope !== undefined && valueFormat !== "JSON" && !isRegistryFormat(valueFormat))
     throw new Refusal(name, `ENVELOPE needs the format JSON, AVRO, JSON_SR or PROTOBUF, not ${valueFormat}.`);
   checkFormats(source, name);
   if (source.timestamp !== undefined) rowTime(source.timestamp, relationOf(source, source.name), context, name);
@@ -70,9 +70,9 @@ export function withSchemas(
   topic: string,
   { registry }: DefaultFormats,
 ): Pick<Source, "keyFormat" | "valueFormat"> {
-  const withSubject = (format: FormatSettings, part: Part): FormatSettings => {
+  const withSubject = (format: FormatSettings, part: RecordPart): FormatSettings => {
     const { name } = format;
-    if (registry === undefined || !isOfRegistry(name)) return format;
+    if (registry === undefined || !isRegistryFormat(name)) return format;
     return { ...format, schemas: new Subject(registry, `${topic}-${part}`, { ...format, name }) };
   };
   return { keyFormat: withSubject(keyFormat, "key"), valueFormat: withSubject(valueFormat, "value") };
@@ -89,7 +89,7 @@ export interface DefaultFormats {
 }
 
 /** The default applies to formats that support both wrapped and unwrapped values. */
-export function wrapping(
+export function resolveValueWrapping(
   columns: readonly Pick<SourceColumn, "role">[],
   { isWrapped }: DefaultFormats,
   valueFormat: FormatSettings["name"],
@@ -147,7 +147,7 @@ const headersType = "ARRAY<STRUCT<`KEY` STRING, `VALUE` BYTES>>";
 function columnOf(definition: ColumnDefinition, { kind }: CreateSource, context: PlanContext): SourceColumn {
   const { name, role } = definition;
   const type = context.resolveType(definition.dataType);
-  if (takenNames.has(name.name)) throw new Refusal(name, `${name.name} is the name of a pseudo column.`);
+  if (pseudoColumnNames.has(name.name)) throw new Refusal(name, `${name.name} is the name of a pseudo column.`);
   const expected = kind === "STREAM" ? "KEY" : "PRIMARY KEY";
   if ((role === "KEY" || role === "PRIMARY KEY") && role !== expected)
     throw new Refusal(name, `The key column of a ${kind.toLowerCase()} must be marked ${expected}, not ${role}.`);

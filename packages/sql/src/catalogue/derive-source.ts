@@ -6,22 +6,29 @@ import type { Node } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { type PlannedQuery, planSelect, type ResultColumn, readsDatabase } from "../plan/plan-select.ts";
 import { rowTime } from "../plan/row-time.ts";
-import type { Computed } from "../plan/steps.ts";
+import type { PlannedExpression } from "../plan/steps.ts";
 import { Refusal } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
-import { type Conversion, castOf, unchanged } from "../values/casts.ts";
+import { type Conversion, castOf, identityConversion } from "../values/casts.ts";
 import { typeOfDecimal } from "../values/decimals.ts";
 import { type SqlType, typeText } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningOf } from "../values/widening.ts";
-import { checkFormats, type DefaultFormats, formatsOf, timestampOf, withSchemas, wrapping } from "./define-source.ts";
+import {
+  checkFormats,
+  type DefaultFormats,
+  formatsOf,
+  resolveValueWrapping,
+  timestampOf,
+  withSchemas,
+} from "./define-source.ts";
 
-export interface Derived {
+export interface DerivedSource {
   readonly source: Source;
   readonly properties: SourceProperties;
   readonly plan: PlannedQuery;
-  readonly time?: Computed;
+  readonly time?: PlannedExpression;
 }
 
 export function deriveSource(
@@ -29,7 +36,7 @@ export function deriveSource(
   query: Select,
   context: PlanContext,
   { formats, topicPrefix }: { readonly formats: DefaultFormats; readonly topicPrefix: string },
-): Derived {
+): DerivedSource {
   const { name, kind } = create;
   const plan = planSelect(query, context, name.name);
   checkKind(create, query, plan);
@@ -83,7 +90,7 @@ function derivedFormats(
   const { keyFormat = inheritedKey, valueFormat = first.valueFormat.name } = properties;
   const { keyDelimiter = first.keyFormat.delimiter, valueDelimiter = first.valueFormat.delimiter } = properties;
   return formatsOf({
-    ...wrapping(properties.columns, defaults, valueFormat, context),
+    ...resolveValueWrapping(properties.columns, defaults, valueFormat, context),
     ...properties,
     // A source without a key still keeps the key format, for sources derived from it that have a key.
     keyFormat: keys.length === 0 && version === 1 ? "NONE" : keyFormat,
@@ -106,7 +113,7 @@ function checkKind({ kind, name }: CreateSource, query: Select, plan: PlannedQue
   throw new Refusal(name, "The result of this query is a stream. Use CREATE STREAM, or add GROUP BY.");
 }
 
-function timeOf(source: Source, context: PlanContext, node: Node): Pick<Derived, "time"> {
+function timeOf(source: Source, context: PlanContext, node: Node): Pick<DerivedSource, "time"> {
   if (source.timestamp === undefined) return {};
   const columns = [...columnsOf(source, "value"), ...columnsOf(source, "key")].map(({ name, type }) => ({
     source: source.name,
@@ -134,19 +141,23 @@ export function planInsert(insert: InsertSelect, target: Source, context: PlanCo
   conversionsTo(keys, plan.keys, "key", target, query);
   const given = plan.columns.map((column, index) => withTypeOfLiteral(column, plan.step.columns[index], values[index]));
   const conversions = conversionsTo(values, given, "value", target, query);
-  const columns = plan.step.columns.map((column, index): Computed => {
+  const columns = plan.step.columns.map((column, index): PlannedExpression => {
     const { type } = values[index] ?? column;
     const evaluate = (row: Row): SqlValue => {
       const value = column.evaluate(row);
-      return value === null ? null : (conversions[index] ?? unchanged)(value);
+      return value === null ? null : (conversions[index] ?? identityConversion)(value);
     };
-    return conversions[index] === unchanged ? column : { ...column, type, evaluate };
+    return conversions[index] === identityConversion ? column : { ...column, type, evaluate };
   });
   return { ...plan, step: { ...plan.step, columns } };
 }
 
 /** An integer literal for a DECIMAL column has only the digits that are written, as in ksqlDB. */
-function withTypeOfLiteral(column: ResultColumn, value: Computed | undefined, needed: ResultColumn | undefined): Given {
+function withTypeOfLiteral(
+  column: ResultColumn,
+  value: PlannedExpression | undefined,
+  needed: ResultColumn | undefined,
+): Given {
   const literal = needed?.type.kind === "DECIMAL" && /^-?\d+$/.test(value?.text ?? "") ? value?.text : undefined;
   return literal === undefined ? column : { ...column, range: typeOfDecimal({ digits: BigInt(literal), scale: 0 }) };
 }

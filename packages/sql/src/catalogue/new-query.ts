@@ -2,12 +2,14 @@
 
 import type { Step } from "../plan/steps.ts";
 import type { Source } from "../sources/source.ts";
-import type { PersistentQuery, Starts } from "./persistent-query.ts";
+import type { PersistentQuery, StartOffsets } from "./persistent-query.ts";
 
-export function queryOf({
+export function createPersistentQuery({
   starts,
   ...query
-}: Omit<PersistentQuery, "reads" | "isPaused" | "starts"> & { readonly starts?: Starts | undefined }): PersistentQuery {
+}: Omit<PersistentQuery, "reads" | "isPaused" | "starts"> & {
+  readonly starts?: StartOffsets | undefined;
+}): PersistentQuery {
   return {
     ...query,
     ...(starts === undefined ? {} : { starts }),

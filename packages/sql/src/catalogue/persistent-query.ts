@@ -1,10 +1,11 @@
 /** A query that runs until it is terminated, and writes its result to a stream or table. */
-import type { Author } from "../people/person.ts";
-import type { PlannedQuery } from "../plan/plan-select.ts";
-import type { Computed } from "../plan/steps.ts";
-import type { StatementVersion } from "../sources/statement-version.ts";
 
-export type Starts = ReadonlyMap<string, readonly number[]>;
+import type { PlannedQuery } from "../plan/plan-select.ts";
+import type { PlannedExpression } from "../plan/steps.ts";
+import type { StatementVersion } from "../sources/statement-version.ts";
+import type { Author } from "../users/user.ts";
+
+export type StartOffsets = ReadonlyMap<string, readonly number[]>;
 
 export interface PersistentQuery {
   /** For example `CTAS_TURNOVER_5`. */
@@ -17,14 +18,14 @@ export interface PersistentQuery {
   /** The streams and tables that the query reads. */
   readonly reads: readonly string[];
   /** The timestamp of a result row; by default it is that of the input row. */
-  readonly time?: Computed;
+  readonly time?: PlannedExpression;
   /** The properties of the session that created the query. */
   readonly properties: ReadonlyMap<string, string>;
   /**
    * The end offsets of each source topic, by partition, when the query was created. The query starts there, even if it
    * starts much later. Undefined if it reads from the beginning.
    */
-  readonly starts?: Starts;
+  readonly starts?: StartOffsets;
   readonly isPaused: boolean;
   /** That of the statement that created the query, also after CREATE OR REPLACE. */
   readonly version: StatementVersion;

@@ -2,7 +2,7 @@
 import type { FormatName } from "../formats/row-format.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { DefaultFormats } from "./define-source.ts";
-import { idleSettings } from "./idle-settings.ts";
+import { ignoredSettings } from "./ignored-settings.ts";
 
 /** Prefixes that a server configuration may put before the names. */
 const prefix = /^(?:ksql\.streams\.)?(?:consumer\.|producer\.)?/;
@@ -55,24 +55,24 @@ export function settingName(name: string): string {
 }
 
 /** Returns false if the setting is accepted but has no effect. */
-export function hasEffect(name: string): boolean {
+export function isSettingEffective(name: string): boolean {
   const known = settingName(name);
-  return !idleSettings.has(known) && !known.startsWith(ofFunctions);
+  return !ignoredSettings.has(known) && !known.startsWith(ofFunctions);
 }
 
 /** Returns why a session may not have the setting, as a sentence; undefined if it may. */
-export function faultOfSettingName(name: string): string | undefined {
+export function settingNameError(name: string): string | undefined {
   const known = settingName(name);
-  if (!hasEffect(name) || settings.has(known)) return undefined;
+  if (!isSettingEffective(name) || settings.has(known)) return undefined;
   const nearest = nearestName(known, settings.keys());
   const hint = nearest === undefined ? "SHOW PROPERTIES lists the existing ones." : `Did you mean ${nearest}?`;
   return `Unknown setting ${name}. ${hint}`;
 }
 
 /** Returns why the value is invalid, as a sentence; undefined if it is valid. */
-export function faultOfSetting(name: string, value: string): string | undefined {
+export function settingError(name: string, value: string): string | undefined {
   const setting = settings.get(settingName(name));
-  if (setting === undefined) return faultOfSettingName(name);
+  if (setting === undefined) return settingNameError(name);
   return setting.isValid(value.trim()) ? undefined : `${name} is ${setting.allowed}, not '${value}'.`;
 }
 
@@ -83,7 +83,7 @@ export function settingOf(properties: ReadonlyMap<string, string>, name: string)
 }
 
 /** Where a query starts to read a stream. Tables are always read from the beginning. */
-export function startOf(properties: ReadonlyMap<string, string>): "earliest" | "latest" {
+export function offsetResetOf(properties: ReadonlyMap<string, string>): "earliest" | "latest" {
   return settingOf(properties, "auto.offset.reset") === "earliest" ? "earliest" : "latest";
 }
 

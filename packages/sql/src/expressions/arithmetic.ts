@@ -10,7 +10,7 @@ import { bigint, type DecimalSqlType, double, int, type SqlType, typeText, varch
 import type { SqlValue } from "../values/sql-value.ts";
 import { asDecimal, isNumber } from "../values/widening.ts";
 import { coerce } from "./coerce.ts";
-import { type Compiled, composed, nullOperand } from "./compiled.ts";
+import { type CompiledExpression, composeExpression, nullOperand } from "./compiled.ts";
 
 type Operator = "+" | "-" | "*" | "/" | "%";
 type Operation<Value> = (left: Value, right: Value) => Value;
@@ -31,7 +31,12 @@ const doubleOperators: Readonly<Record<Operator, Operation<number>>> = {
   "%": (left, right) => left % right,
 };
 
-export function compileArithmetic(node: Infix, operator: Operator, left: Compiled, right: Compiled): Compiled {
+export function compileArithmetic(
+  node: Infix,
+  operator: Operator,
+  left: CompiledExpression,
+  right: CompiledExpression,
+): CompiledExpression {
   const [leftType, rightType] = [left.type, right.type];
   if (leftType === null || rightType === null) throw new Refusal(node, `${operator} with NULL is always NULL.`);
   if (operator === "+" && leftType.kind === "VARCHAR" && rightType.kind === "VARCHAR") {
@@ -55,11 +60,11 @@ export function compileArithmetic(node: Infix, operator: Operator, left: Compile
 
 function operation<Value extends SqlValue>(
   type: SqlType,
-  left: Compiled,
-  right: Compiled,
+  left: CompiledExpression,
+  right: CompiledExpression,
   calculate: Operation<Value>,
-): Compiled {
-  return composed(type, [left, right], (row) => {
+): CompiledExpression {
+  return composeExpression(type, [left, right], (row) => {
     const one = left.evaluate(row);
     const other = right.evaluate(row);
     if (one === null || other === null) throw nullOperand;
@@ -129,7 +134,7 @@ function decimal(node: Infix, precision: number, scale: number): SqlType {
   return { kind: "DECIMAL", precision, scale };
 }
 
-export function compileSign(node: Prefix, value: Compiled): Compiled {
+export function compileSign(node: Prefix, value: CompiledExpression): CompiledExpression {
   if (value.type === null || !isNumber(value.type)) {
     throw new Refusal(
       node,
@@ -139,7 +144,7 @@ export function compileSign(node: Prefix, value: Compiled): Compiled {
   if (node.operator === "+") return value;
   const { type, evaluate } = value;
   const negate = negations[type.kind] ?? ((number: number) => -number);
-  return composed(type, [value], (row) => {
+  return composeExpression(type, [value], (row) => {
     const number = evaluate(row);
     if (number === null) throw nullOperand;
     return negate(number as never);

@@ -1,29 +1,29 @@
 /** CASE: the first branch whose condition is true. The other branches are not evaluated. */
 import type { Case } from "../parser/expression-tree.ts";
 import { Refusal } from "../refusal.ts";
+import { cachedOperand } from "./cached-operand.ts";
 import { coerce, commonType } from "./coerce.ts";
 import { compileComparison } from "./comparisons.ts";
-import { type Compiled, literal } from "./compiled.ts";
-import { held } from "./held-value.ts";
-import { condition } from "./logic.ts";
+import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
+import { compileCondition } from "./logic.ts";
 
 export interface CompiledCase {
-  readonly subject: Compiled | undefined;
-  readonly whens: readonly Compiled[];
-  readonly results: readonly Compiled[];
-  readonly otherwise: Compiled | undefined;
+  readonly subject: CompiledExpression | undefined;
+  readonly whens: readonly CompiledExpression[];
+  readonly results: readonly CompiledExpression[];
+  readonly otherwise: CompiledExpression | undefined;
 }
 
-export function compileCase(node: Case, { subject, whens, results, otherwise }: CompiledCase): Compiled {
-  const all = [...results, otherwise ?? literal(null, null)];
+export function compileCase(node: Case, { subject, whens, results, otherwise }: CompiledCase): CompiledExpression {
+  const all = [...results, otherwise ?? compiledLiteral(null, null)];
   const nodes = [...node.branches.map(({ result }) => result), node.otherwise ?? node];
   const type = commonType(all, nodes);
   if (type === null) throw new Refusal(node, "All branches are NULL, so their type is unknown. Use CAST(NULL AS …).");
   const values = all.map((value, index) => coerce(value, type, nodes[index] ?? node));
-  const heldSubject = subject && held(subject);
+  const heldSubject = subject && cachedOperand(subject);
   const conditions = whens.map((when, index) => {
     const whenNode = node.branches[index]?.when ?? node;
-    if (heldSubject === undefined || node.subject === undefined) return condition(whenNode, when, "WHEN");
+    if (heldSubject === undefined || node.subject === undefined) return compileCondition(whenNode, when, "WHEN");
     const operand = { node: node.subject, value: heldSubject.value };
     return compileComparison(whenNode, "=", operand, { node: whenNode, value: when });
   });

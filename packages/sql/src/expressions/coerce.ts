@@ -2,25 +2,30 @@
  * Implicit conversions between types. Columns are only widened; literals also convert to what they are used with:
  * `'12'` is a number among numbers, `'yes'` a BOOLEAN among booleans, and `5` a text among texts.
  */
+import { messageOf } from "@samsa/env";
 import type { Node } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
-import { type Conversion, castOf, castOfPlain, unchanged } from "../values/casts.ts";
+import { type Conversion, castOf, castOfPlain, identityConversion } from "../values/casts.ts";
 import { parseDecimal, rescale, typeOfDecimal } from "../values/decimals.ts";
 import { bigint, int, type SqlType, typeText } from "../values/sql-type.ts";
 import { isNumber, wideningOf, widerType } from "../values/widening.ts";
-import { type Compiled, literal } from "./compiled.ts";
+import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
 /** Converts the value to `type`. Throws a Refusal at `node` if that is impossible. */
-export function coerce(value: Compiled, type: SqlType, node: Node): Compiled {
-  if (value.type === null) return literal(type, null);
+export function coerce(value: CompiledExpression, type: SqlType, node: Node): CompiledExpression {
+  if (value.type === null) return compiledLiteral(type, null);
   const convert = wideningOf(value.type, type);
-  if (convert === unchanged) return { ...value, type };
+  if (convert === identityConversion) return { ...value, type };
   if (value.isLiteral) return coerceLiteral(value, value.type, type, node);
   if (convert === undefined) throw noConversion(value.type, type, node);
-  return converted(value, type, convert);
+  return withConversion(value, type, convert);
 }
 
-export function converted({ evaluate }: Compiled, type: SqlType, convert: Conversion): Compiled {
+export function withConversion(
+  { evaluate }: CompiledExpression,
+  type: SqlType,
+  convert: Conversion,
+): CompiledExpression {
   return {
     type,
     evaluate: (row) => {
@@ -34,14 +39,14 @@ function noConversion(from: SqlType, to: SqlType, node: Node): Refusal {
   return new Refusal(node, `Expected ${typeText(to)}, but this is ${typeText(from)}. Try CAST.`);
 }
 
-function coerceLiteral({ evaluate }: Compiled, from: SqlType, to: SqlType, node: Node): Compiled {
+function coerceLiteral({ evaluate }: CompiledExpression, from: SqlType, to: SqlType, node: Node): CompiledExpression {
   const convert = castOf(from, to, castOfLiteral);
   if (convert === undefined) throw noConversion(from, to, node);
   const value = evaluate([]);
   try {
-    return literal(to, value === null ? null : convert(value));
+    return compiledLiteral(to, value === null ? null : convert(value));
   } catch (error) {
-    throw new Refusal(node, Error.isError(error) ? error.message : String(error));
+    throw new Refusal(node, messageOf(error));
   }
 }
 
@@ -79,10 +84,10 @@ function yesOrNo(value: unknown): boolean {
  * Returns the type that all values can convert to, based on the first that is not NULL; null if all are NULL. Errors
  * point to `nodes`.
  */
-export function commonType(values: readonly Compiled[], nodes: readonly Node[]): SqlType | null {
+export function commonType(values: readonly CompiledExpression[], nodes: readonly Node[]): SqlType | null {
   let common: SqlType | null = null;
   for (const [index, value] of values.entries()) {
-    const joined = joinedType(common, value);
+    const joined = commonSupertype(common, value);
     const node = nodes[index];
     if (joined === undefined && common !== null && value.type !== null && node !== undefined) {
       throw new Refusal(
@@ -96,7 +101,7 @@ export function commonType(values: readonly Compiled[], nodes: readonly Node[]):
 }
 
 /** Returns undefined if the two have no common type. */
-export function joinedType(common: SqlType | null, value: Compiled): SqlType | null | undefined {
+export function commonSupertype(common: SqlType | null, value: CompiledExpression): SqlType | null | undefined {
   if (common === null || value.type === null) return common ?? value.type;
   const wider = widerType(common, value.type);
   if (wider !== undefined || !value.isLiteral) return wider;
@@ -105,15 +110,15 @@ export function joinedType(common: SqlType | null, value: Compiled): SqlType | n
 }
 
 /** The type of the number in the text. If it is not a number, `coerce` reports that. */
-function typeOfText({ evaluate }: Compiled): SqlType {
+function typeOfText({ evaluate }: CompiledExpression): SqlType {
   const text = String(evaluate([]));
   const decimal = parseDecimal(text);
   if (decimal === undefined) return int;
-  return /^[+-]?\d+$/.test(text) ? typeOfWhole(decimal.digits) : typeOfDecimal(decimal);
+  return /^[+-]?\d+$/.test(text) ? integerTypeOf(decimal.digits) : typeOfDecimal(decimal);
 }
 
 /** INT or BIGINT; DECIMAL for larger numbers. */
-export function typeOfWhole(digits: bigint): SqlType {
+export function integerTypeOf(digits: bigint): SqlType {
   if (BigInt.asIntN(32, digits) === digits) return int;
   return BigInt.asIntN(64, digits) === digits ? bigint : typeOfDecimal({ digits, scale: 0 });
 }

@@ -12,20 +12,22 @@ import { Refusal } from "../refusal.ts";
 import { bigint, type SqlType, typeText } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { coerce, commonType } from "./coerce.ts";
-import { type Compiled, composed } from "./compiled.ts";
+import { type CompiledExpression, composeExpression } from "./compiled.ts";
 
-export function compileArray(node: ArrayConstructor, items: readonly Compiled[]): Compiled {
+export function compileArray(node: ArrayConstructor, items: readonly CompiledExpression[]): CompiledExpression {
   const { type, values } = alike(node, "items", items, node.items);
-  return composed({ kind: "ARRAY", items: type }, values, (row) => values.map(({ evaluate }) => evaluate(row)));
+  return composeExpression({ kind: "ARRAY", items: type }, values, (row) =>
+    values.map(({ evaluate }) => evaluate(row)),
+  );
 }
 
 /** Converts all to one type. */
 function alike(
   node: Node,
   what: string,
-  values: readonly Compiled[],
+  values: readonly CompiledExpression[],
   nodes: readonly Node[],
-): { readonly type: SqlType; readonly values: readonly Compiled[] } {
+): { readonly type: SqlType; readonly values: readonly CompiledExpression[] } {
   const type = commonType(values, nodes);
   if (type === null) {
     const reason = values.length === 0 ? `There are no ${what}` : `All ${what} are NULL`;
@@ -35,7 +37,11 @@ function alike(
 }
 
 /** A NULL key becomes the text `null`, as in ksqlDB. */
-export function compileMap(node: MapConstructor, keys: readonly Compiled[], items: readonly Compiled[]): Compiled {
+export function compileMap(
+  node: MapConstructor,
+  keys: readonly CompiledExpression[],
+  items: readonly CompiledExpression[],
+): CompiledExpression {
   const key = alike(
     node,
     "keys",
@@ -49,16 +55,20 @@ export function compileMap(node: MapConstructor, keys: readonly Compiled[], item
     node.entries.map((entry) => entry.value),
   );
   const nullKey = key.type.kind === "VARCHAR" ? "null" : null;
-  return composed({ kind: "MAP", keys: key.type, values: item.type }, [...key.values, ...item.values], (row) => {
-    const map = new Map<SqlValue, SqlValue>();
-    for (const [index, { evaluate }] of key.values.entries()) {
-      map.set(evaluate(row) ?? nullKey, item.values[index]?.evaluate(row) ?? null);
-    }
-    return map;
-  });
+  return composeExpression(
+    { kind: "MAP", keys: key.type, values: item.type },
+    [...key.values, ...item.values],
+    (row) => {
+      const map = new Map<SqlValue, SqlValue>();
+      for (const [index, { evaluate }] of key.values.entries()) {
+        map.set(evaluate(row) ?? nullKey, item.values[index]?.evaluate(row) ?? null);
+      }
+      return map;
+    },
+  );
 }
 
-export function compileStruct(node: StructConstructor, values: readonly Compiled[]): Compiled {
+export function compileStruct(node: StructConstructor, values: readonly CompiledExpression[]): CompiledExpression {
   const fields = node.fields.map((field, index) => {
     const type = values[index]?.type ?? null;
     if (type === null) throw new Refusal(field, "The type of this NULL is unknown. Use CAST(NULL AS …).");
@@ -66,10 +76,10 @@ export function compileStruct(node: StructConstructor, values: readonly Compiled
     if (first !== field) throw new Refusal(field, `Field ${field.name.name} is specified twice.`);
     return { name: field.name.name, type };
   });
-  return composed({ kind: "STRUCT", fields }, values, (row) => values.map(({ evaluate }) => evaluate(row)));
+  return composeExpression({ kind: "STRUCT", fields }, values, (row) => values.map(({ evaluate }) => evaluate(row)));
 }
 
-export function compileField(node: Field, struct: Compiled): Compiled {
+export function compileField(node: Field, struct: CompiledExpression): CompiledExpression {
   const { type, evaluate } = struct;
   if (type?.kind !== "STRUCT") {
     throw new Refusal(node, `-> accesses a field of a STRUCT, but this is ${type === null ? "NULL" : typeText(type)}.`);
@@ -99,7 +109,11 @@ function unknownField(name: string, names: readonly string[]): string {
   return `Field ${name} does not exist. ${nearest === undefined ? `Expected one of ${names.join(", ")}` : `Did you mean ${nearest}?`}`;
 }
 
-export function compileSubscript(node: Subscript, of: Compiled, index: Compiled): Compiled {
+export function compileSubscript(
+  node: Subscript,
+  of: CompiledExpression,
+  index: CompiledExpression,
+): CompiledExpression {
   if (of.type?.kind === "ARRAY") return compileItem(of, of.type.items, coerce(index, bigint, node.index));
   if (of.type?.kind === "MAP") return compileEntry(of, of.type.values, coerce(index, of.type.keys, node.index));
   const found = of.type === null ? "NULL" : typeText(of.type);
@@ -107,20 +121,20 @@ export function compileSubscript(node: Subscript, of: Compiled, index: Compiled)
 }
 
 /** Indexes start at 1; negative ones count from the end. */
-function compileItem(array: Compiled, type: SqlType, index: Compiled): Compiled {
+function compileItem(array: CompiledExpression, type: SqlType, index: CompiledExpression): CompiledExpression {
   return {
     type,
     evaluate: (row) => {
       const items = array.evaluate(row) as Row | null;
-      const place = index.evaluate(row);
-      if (items === null || place === null) return null;
-      const number = Number(place);
+      const position = index.evaluate(row);
+      if (items === null || position === null) return null;
+      const number = Number(position);
       return items[number < 0 ? items.length + number : number - 1] ?? null;
     },
   };
 }
 
-function compileEntry(map: Compiled, type: SqlType, key: Compiled): Compiled {
+function compileEntry(map: CompiledExpression, type: SqlType, key: CompiledExpression): CompiledExpression {
   return {
     type,
     evaluate: (row) => {

@@ -1,4 +1,5 @@
 /** `=`, `<` and the like, IS DISTINCT FROM, BETWEEN and IN. A comparison with NULL is false, not NULL. */
+import { messageOf } from "@samsa/env";
 import type { Between, Expression, In } from "../parser/expression-tree.ts";
 import type { Node } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
@@ -8,16 +9,16 @@ import { bigint, boolean, type SqlType, timestamp, typeText } from "../values/sq
 import type { SqlValue } from "../values/sql-value.ts";
 import { parseTimestamp } from "../values/time-text.ts";
 import { isNumber, widerType } from "../values/widening.ts";
-import { coerce, commonType, converted } from "./coerce.ts";
-import { type Compiled, literal } from "./compiled.ts";
-import { held } from "./held-value.ts";
+import { cachedOperand } from "./cached-operand.ts";
+import { coerce, commonType, withConversion } from "./coerce.ts";
+import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
 type Operator = "=" | "<>" | "<" | "<=" | ">" | ">=";
 
 /** An operand and its node, for errors. */
 export interface Operand {
   readonly node: Expression;
-  readonly value: Compiled;
+  readonly value: CompiledExpression;
 }
 
 const orders: Readonly<Record<Operator, (order: number) => boolean>> = {
@@ -39,7 +40,7 @@ const plainTests: Readonly<Record<Operator, (left: never, right: never) => boole
   ">=": (left, right) => left >= right,
 };
 
-export function compileComparison(node: Node, operator: Operator, one: Operand, other: Operand): Compiled {
+export function compileComparison(node: Node, operator: Operator, one: Operand, other: Operand): CompiledExpression {
   const { left, right, type } = aligned(node, one, other);
   const test = testOf(node, operator, type);
   return {
@@ -62,7 +63,7 @@ function testOf(node: Node, operator: Operator, type: SqlType): (left: never, ri
   return type.kind === "BYTES" ? (left, right) => orders[operator](compareValues(left, right)) : plainTests[operator];
 }
 
-export function compileIsDistinct(node: Node, one: Operand, other: Operand): Compiled {
+export function compileIsDistinct(node: Node, one: Operand, other: Operand): CompiledExpression {
   const { left, right } = aligned(node, one, other, "NULL too");
   return { type: boolean, evaluate: (row) => !isSameValue(left.evaluate(row), right.evaluate(row)) };
 }
@@ -73,7 +74,7 @@ function aligned(
   left: Operand,
   right: Operand,
   allowed?: "NULL too",
-): { readonly left: Compiled; readonly right: Compiled; readonly type: SqlType } {
+): { readonly left: CompiledExpression; readonly right: CompiledExpression; readonly type: SqlType } {
   const type = comparedType(left, right);
   if (type !== undefined) return { left: as(left, type), right: as(right, type), type };
   const known = left.value.type ?? right.value.type;
@@ -85,10 +86,10 @@ function aligned(
   return { left: left.value, right: right.value, type: known ?? boolean };
 }
 
-function as({ node, value }: Operand, type: SqlType): Compiled {
+function as({ node, value }: Operand, type: SqlType): CompiledExpression {
   if (value.type?.kind === "VARCHAR" && type.kind === "BIGINT") return momentOf(node, value);
   const cast = value.type !== null && isMoment(type) && !value.isLiteral ? castOf(value.type, type) : undefined;
-  return cast === undefined ? coerce(value, type, node) : converted(value, type, cast);
+  return cast === undefined ? coerce(value, type, node) : withConversion(value, type, cast);
 }
 
 function isMoment(type: SqlType): boolean {
@@ -117,16 +118,21 @@ function isTextLiteral({ node }: Operand): boolean {
   return node.type === "text";
 }
 
-function momentOf(node: Node, { evaluate }: Compiled): Compiled {
+function momentOf(node: Node, { evaluate }: CompiledExpression): CompiledExpression {
   try {
-    return literal(bigint, parseTimestamp(evaluate([]) as string));
+    return compiledLiteral(bigint, parseTimestamp(evaluate([]) as string));
   } catch (error) {
-    throw new Refusal(node, Error.isError(error) ? error.message : String(error));
+    throw new Refusal(node, messageOf(error));
   }
 }
 
-export function compileBetween(node: Between, value: Compiled, low: Compiled, high: Compiled): Compiled {
-  const subject = held(value);
+export function compileBetween(
+  node: Between,
+  value: CompiledExpression,
+  low: CompiledExpression,
+  high: CompiledExpression,
+): CompiledExpression {
+  const subject = cachedOperand(value);
   const operand = { node: node.value, value: subject.value };
   const isAbove = compileComparison(node, ">=", operand, { node: node.low, value: low });
   const isBelow = compileComparison(node, "<=", operand, { node: node.high, value: high });
@@ -139,7 +145,11 @@ export function compileBetween(node: Between, value: Compiled, low: Compiled, hi
   };
 }
 
-export function compileIn(node: In, value: Compiled, list: readonly Compiled[]): Compiled {
+export function compileIn(
+  node: In,
+  value: CompiledExpression,
+  list: readonly CompiledExpression[],
+): CompiledExpression {
   const type = commonType([value, ...list], [node.value, ...node.list]);
   if (value.type === null || type === null) throw new Refusal(node.value, "IN never matches NULL. Use IS NULL.");
   const subject = coerce(value, type, node.value);
@@ -147,12 +157,12 @@ export function compileIn(node: In, value: Compiled, list: readonly Compiled[]):
   return { type: boolean, evaluate: isConstant(items, type) ? inSet(subject, items) : inList(subject, items) };
 }
 
-function isConstant(items: readonly Compiled[], type: SqlType): boolean {
+function isConstant(items: readonly CompiledExpression[], type: SqlType): boolean {
   const isPlain = isNumber(type) || isMoment(type) || type.kind === "VARCHAR" || type.kind === "BOOLEAN";
   return isPlain && items.every((item) => item.isLiteral);
 }
 
-function inSet(subject: Compiled, items: readonly Compiled[]): Compiled["evaluate"] {
+function inSet(subject: CompiledExpression, items: readonly CompiledExpression[]): CompiledExpression["evaluate"] {
   const values = new Set<SqlValue>(items.map((item) => item.evaluate([])));
   return (row) => {
     const value = subject.evaluate(row);
@@ -160,7 +170,7 @@ function inSet(subject: Compiled, items: readonly Compiled[]): Compiled["evaluat
   };
 }
 
-function inList(subject: Compiled, items: readonly Compiled[]): Compiled["evaluate"] {
+function inList(subject: CompiledExpression, items: readonly CompiledExpression[]): CompiledExpression["evaluate"] {
   return (row) => {
     const value = subject.evaluate(row);
     return value !== null && items.some((item) => isSameValue(value, item.evaluate(row)));

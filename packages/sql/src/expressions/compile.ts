@@ -9,18 +9,18 @@ import { typeText, varchar } from "../values/sql-type.ts";
 import { compileArithmetic, compileSign } from "./arithmetic.ts";
 import { compileCall } from "./calls/compile-call.ts";
 import { compileCase } from "./cases.ts";
-import { converted } from "./coerce.ts";
+import { withConversion } from "./coerce.ts";
 import { compileArray, compileField, compileMap, compileStruct, compileSubscript } from "./collections.ts";
 import { compileBetween, compileComparison, compileIn, compileIsDistinct, type Operand } from "./comparisons.ts";
-import { type Compiled, literal } from "./compiled.ts";
+import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 import type { CompileContext, Compiler, Variable } from "./compiler.ts";
 import { compileLike } from "./like.ts";
 import { compileLiteral, compileNumber } from "./literals.ts";
-import { compileAnd, compileNot, compileOr, condition } from "./logic.ts";
-import { mentions } from "./mentions.ts";
+import { compileAnd, compileCondition, compileNot, compileOr } from "./logic.ts";
+import { referencesColumn } from "./mentions.ts";
 import type { Scope } from "./scope.ts";
 
-export function compile(expression: Expression, scope: Scope, context: CompileContext): Compiled {
+export function compile(expression: Expression, scope: Scope, context: CompileContext): CompiledExpression {
   return new ScopedCompiler(scope, context, new Map()).compile(expression);
 }
 
@@ -45,15 +45,15 @@ class ScopedCompiler implements Compiler {
     return new ScopedCompiler(this.#scope, this.context, all);
   }
 
-  compile(expression: Expression): Compiled {
+  compile(expression: Expression): CompiledExpression {
     // An expression that uses a lambda parameter cannot be precomputed in the row.
-    const slot = mentions(expression, this.#variables) ? undefined : this.#scope.known(expression);
+    const slot = referencesColumn(expression, this.#variables) ? undefined : this.#scope.known(expression);
     if (slot === undefined) return this.#compileParts(expression);
     const { index, type } = slot;
     return { type, evaluate: (row) => row[index] ?? null };
   }
 
-  #compileParts(node: Expression): Compiled {
+  #compileParts(node: Expression): CompiledExpression {
     switch (node.type) {
       case "column":
         return this.#compileColumn(node);
@@ -110,7 +110,7 @@ class ScopedCompiler implements Compiler {
     }
   }
 
-  #compileAll(nodes: readonly Expression[]): Compiled[] {
+  #compileAll(nodes: readonly Expression[]): CompiledExpression[] {
     return nodes.map((node) => this.compile(node));
   }
 
@@ -118,28 +118,28 @@ class ScopedCompiler implements Compiler {
     return { node, value: this.compile(node) };
   }
 
-  #compileColumn(node: Column): Compiled {
+  #compileColumn(node: Column): CompiledExpression {
     const variable = node.source === undefined ? this.#variables.get(node.name.name) : undefined;
     if (variable !== undefined) return { type: variable.type, evaluate: () => variable.value };
     const { index, type } = this.#scope.column(node);
     return { type, evaluate: (row) => row[index] ?? null };
   }
 
-  #compilePrefix(node: Prefix): Compiled {
+  #compilePrefix(node: Prefix): CompiledExpression {
     const { operator, operand } = node;
-    if (operator === "NOT") return compileNot(condition(operand, this.compile(operand), "NOT"));
+    if (operator === "NOT") return compileNot(compileCondition(operand, this.compile(operand), "NOT"));
     if (operator === "-" && operand.type === "number") return compileNumber(operand, "-");
     return compileSign(node, this.compile(operand));
   }
 
-  #compileInfix(node: Infix): Compiled {
+  #compileInfix(node: Infix): CompiledExpression {
     const { operator } = node;
     const [left, right] = [this.compile(node.left), this.compile(node.right)];
     switch (operator) {
       case "AND":
-        return compileAnd(condition(node.left, left, "AND"), condition(node.right, right, "AND"));
+        return compileAnd(compileCondition(node.left, left, "AND"), compileCondition(node.right, right, "AND"));
       case "OR":
-        return compileOr(condition(node.left, left, "OR"), condition(node.right, right, "OR"));
+        return compileOr(compileCondition(node.left, left, "OR"), compileCondition(node.right, right, "OR"));
       case "+":
       case "-":
       case "*":
@@ -153,18 +153,18 @@ class ScopedCompiler implements Compiler {
     }
   }
 
-  #text(node: Expression, value: Compiled): Compiled {
+  #text(node: Expression, value: CompiledExpression): CompiledExpression {
     if (value.type?.kind === "VARCHAR") return value;
     const found = value.type === null ? "NULL" : typeText(value.type);
     throw new Refusal(node, `|| concatenates texts, but this is ${found}. Use CAST(… AS VARCHAR).`);
   }
 
-  #compileCast(node: Extract<Expression, { type: "cast" }>): Compiled {
+  #compileCast(node: Extract<Expression, { type: "cast" }>): CompiledExpression {
     const value = this.compile(node.value);
     const to = this.context.resolveType(node.to);
-    if (value.type === null) return literal(to, null);
+    if (value.type === null) return compiledLiteral(to, null);
     const cast = castOf(value.type, to);
-    if (cast !== undefined) return converted(value, to, cast);
+    if (cast !== undefined) return withConversion(value, to, cast);
     const hint = value.type.kind === "BYTES" && to.kind === varchar.kind ? " Use FROM_BYTES." : "";
     throw new Refusal(node, `${typeText(value.type)} cannot be cast to ${typeText(to)}.${hint}`);
   }

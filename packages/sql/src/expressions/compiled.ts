@@ -2,7 +2,7 @@
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
-export interface Compiled {
+export interface CompiledExpression {
   /** Null for a bare NULL, which matches any type. */
   readonly type: SqlType | null;
   /** Throws an Error with the reason if there is no value; the whole expression is NULL then. */
@@ -25,11 +25,15 @@ function withoutStack(message: string): Error {
   return error;
 }
 
-export function literal(type: SqlType | null, value: SqlValue): Compiled {
+export function compiledLiteral(type: SqlType | null, value: SqlValue): CompiledExpression {
   return { type, evaluate: () => value, isLiteral: true };
 }
 
 /** A literal if all its parts are. */
-export function composed(type: SqlType, parts: readonly Compiled[], evaluate: Compiled["evaluate"]): Compiled {
+export function composeExpression(
+  type: SqlType,
+  parts: readonly CompiledExpression[],
+  evaluate: CompiledExpression["evaluate"],
+): CompiledExpression {
   return parts.every((part) => part.isLiteral) ? { type, evaluate, isLiteral: true } : { type, evaluate };
 }

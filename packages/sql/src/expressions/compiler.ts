@@ -5,7 +5,7 @@ import type { Expression } from "../parser/expression-tree.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { FunctionRegistry } from "./calls/registry.ts";
-import type { Compiled } from "./compiled.ts";
+import type { CompiledExpression } from "./compiled.ts";
 
 export interface CompileContext {
   readonly functions: FunctionRegistry;
@@ -24,7 +24,7 @@ export interface Variable {
 
 export interface Compiler {
   readonly context: CompileContext;
-  readonly compile: (expression: Expression) => Compiled;
+  readonly compile: (expression: Expression) => CompiledExpression;
   /** Returns a compiler for the body of a lambda with these parameters. */
   readonly withVariables: (variables: readonly Variable[]) => Compiler;
 }

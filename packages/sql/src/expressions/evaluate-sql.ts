@@ -2,7 +2,7 @@
 import { createSimulation } from "@samsa/env/simulated";
 import { builtInFunctions } from "../functions/built-in.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import { inText, Refusal } from "../refusal.ts";
+import { Refusal, withSqlErrors } from "../refusal.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { bigint, typeText } from "../values/sql-type.ts";
 import { valueText } from "../values/value-text.ts";
@@ -24,13 +24,13 @@ const scope: Scope = {
   known: () => undefined,
 };
 
-export interface Evaluated {
+export interface EvaluationResult {
   readonly type: string;
   /** The error message if the evaluation fails. */
   readonly value: string;
 }
 
-export function evaluateTyped(expression: string): Evaluated {
+export function evaluateTyped(expression: string): EvaluationResult {
   const text = `SELECT ${expression} FROM nothing;`;
   const [statement] = parseStatements(text);
   const item = statement?.type === "select" ? statement.items[0] : undefined;
@@ -41,7 +41,7 @@ export function evaluateTyped(expression: string): Evaluated {
     resolveType: (type: Parameters<typeof resolveType>[0]) => resolveType(type, new Map()),
     report: (error: Error) => failures.push(error.message),
   };
-  const { type, evaluate } = inText(text, () => compile(item.value, scope, context));
+  const { type, evaluate } = withSqlErrors(text, () => compile(item.value, scope, context));
   try {
     const value = evaluate(row);
     const shown = value === null || type === null ? "NULL" : valueText(value, type);

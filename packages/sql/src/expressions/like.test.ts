@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import type { Like } from "../parser/expression-tree.ts";
 import { varchar } from "../values/sql-type.ts";
-import { literal } from "./compiled.ts";
+import { compiledLiteral } from "./compiled.ts";
 import { compileLike } from "./like.ts";
 
 const at = { start: 0, end: 0 };
@@ -16,7 +16,7 @@ function isLike(text: string, pattern: string): boolean {
     pattern: { type: "text", value: pattern, at },
     at,
   };
-  return compileLike(node, literal(varchar, text), literal(varchar, pattern)).evaluate([]) === true;
+  return compileLike(node, compiledLiteral(varchar, text), compiledLiteral(varchar, pattern)).evaluate([]) === true;
 }
 
 test("LIKE matches the same strings as the equivalent regular expression", () => {

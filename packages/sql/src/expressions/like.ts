@@ -5,12 +5,12 @@
 import type { Like } from "../parser/expression-tree.ts";
 import { Refusal } from "../refusal.ts";
 import { boolean, typeText } from "../values/sql-type.ts";
-import type { Compiled } from "./compiled.ts";
+import type { CompiledExpression } from "./compiled.ts";
 
 /** Characters between two `%`; null matches any character. */
 type Piece = readonly (string | null)[];
 
-export function compileLike(node: Like, value: Compiled, pattern: Compiled): Compiled {
+export function compileLike(node: Like, value: CompiledExpression, pattern: CompiledExpression): CompiledExpression {
   for (const [part, { type }] of [[node.value, value] as const, [node.pattern, pattern] as const]) {
     if (type !== null && type.kind !== "VARCHAR")
       throw new Refusal(part, `LIKE requires a text, but this is ${typeText(type)}.`);
@@ -24,9 +24,10 @@ export function compileLike(node: Like, value: Compiled, pattern: Compiled): Com
     type: boolean,
     evaluate: (row) => {
       const text = value.evaluate(row);
-      const wanted = pattern.evaluate(row);
-      if (text === null || wanted === null) return false;
-      if (wanted !== lastPattern) [lastPattern, pieces] = [wanted as string, piecesOf(wanted as string, escapeSign)];
+      const searched = pattern.evaluate(row);
+      if (text === null || searched === null) return false;
+      if (searched !== lastPattern)
+        [lastPattern, pieces] = [searched as string, piecesOf(searched as string, escapeSign)];
       return isLike(text as string, pieces);
     },
   };

@@ -5,35 +5,35 @@ import type { Literal, NumberLiteral } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
 import { parseDecimal, typeOfDecimal } from "../values/decimals.ts";
 import { boolean, double, varchar } from "../values/sql-type.ts";
-import { typeOfWhole } from "./coerce.ts";
-import { type Compiled, literal } from "./compiled.ts";
+import { integerTypeOf } from "./coerce.ts";
+import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
-export function compileLiteral(node: Literal): Compiled {
+export function compileLiteral(node: Literal): CompiledExpression {
   switch (node.type) {
     case "null":
-      return literal(null, null);
+      return compiledLiteral(null, null);
     case "boolean":
-      return literal(boolean, node.value);
+      return compiledLiteral(boolean, node.value);
     case "text":
-      return literal(varchar, node.value);
+      return compiledLiteral(varchar, node.value);
     case "number":
       return compileNumber(node, "");
   }
 }
 
 /** The sign is part of the number, since the lowest BIGINT has no positive counterpart. */
-export function compileNumber(node: NumberLiteral, sign: "-" | ""): Compiled {
+export function compileNumber(node: NumberLiteral, sign: "-" | ""): CompiledExpression {
   const text = `${sign}${node.digits}`;
   if (/e/i.test(text)) {
     const value = Number(text);
     if (!Number.isFinite(value)) throw new Refusal(node, `${text} is too large for DOUBLE.`);
-    return literal(double, value);
+    return compiledLiteral(double, value);
   }
   const decimal = parseDecimal(text);
   if (decimal === undefined) throw new Refusal(node, "This number has too many digits.");
-  if (text.includes(".")) return literal(typeOfDecimal(decimal), decimal.digits);
-  const type = typeOfWhole(decimal.digits);
+  if (text.includes(".")) return compiledLiteral(typeOfDecimal(decimal), decimal.digits);
+  const type = integerTypeOf(decimal.digits);
   if (type.kind === "DECIMAL")
     throw new Refusal(node, `${text} is too large for BIGINT. For a DECIMAL add a point: ${text}.0`);
-  return literal(type, integerOf(decimal.digits));
+  return compiledLiteral(type, integerOf(decimal.digits));
 }

@@ -2,15 +2,15 @@
 import type { Expression } from "../parser/expression-tree.ts";
 import { Refusal } from "../refusal.ts";
 import { boolean, typeText } from "../values/sql-type.ts";
-import type { Compiled } from "./compiled.ts";
+import type { CompiledExpression } from "./compiled.ts";
 
 /** Checks that `value` is a BOOLEAN. `word` names the operator or clause in the error. */
-export function condition(node: Expression, value: Compiled, word: string): Compiled {
+export function compileCondition(node: Expression, value: CompiledExpression, word: string): CompiledExpression {
   if (value.type === null || value.type.kind === "BOOLEAN") return value;
   throw new Refusal(node, `${word} requires a condition, but this is ${typeText(value.type)}.`);
 }
 
-export function compileAnd(left: Compiled, right: Compiled): Compiled {
+export function compileAnd(left: CompiledExpression, right: CompiledExpression): CompiledExpression {
   return {
     type: boolean,
     evaluate: (row) => {
@@ -22,7 +22,7 @@ export function compileAnd(left: Compiled, right: Compiled): Compiled {
   };
 }
 
-export function compileOr(left: Compiled, right: Compiled): Compiled {
+export function compileOr(left: CompiledExpression, right: CompiledExpression): CompiledExpression {
   return {
     type: boolean,
     evaluate: (row) => {
@@ -34,7 +34,7 @@ export function compileOr(left: Compiled, right: Compiled): Compiled {
   };
 }
 
-export function compileNot({ evaluate }: Compiled): Compiled {
+export function compileNot({ evaluate }: CompiledExpression): CompiledExpression {
   return {
     type: boolean,
     evaluate: (row) => {

@@ -1,7 +1,7 @@
 /** Whether an expression uses one of these names as an unqualified column. */
 import type { Expression } from "../parser/expression-tree.ts";
 
-export function mentions(expression: Expression, names: ReadonlyMap<string, unknown>): boolean {
+export function referencesColumn(expression: Expression, names: ReadonlyMap<string, unknown>): boolean {
   return names.size > 0 && mentionsIn(expression, names);
 }
 

@@ -3,17 +3,17 @@ import type { Column, Expression } from "../parser/expression-tree.ts";
 import type { SqlType } from "../values/sql-type.ts";
 
 /** A column's index in the row, and its type. */
-export interface Slot {
+export interface ColumnSlot {
   readonly index: number;
   readonly type: SqlType;
 }
 
 export interface Scope {
   /** Throws a Refusal if there is no such column, or if the name is ambiguous. */
-  column(node: Column): Slot;
+  column(node: Column): ColumnSlot;
   /**
    * Returns where the row already has the value of a whole expression, such as one in GROUP BY or an aggregate. Called
    * before the expression is compiled.
    */
-  known(expression: Expression): Slot | undefined;
+  known(expression: Expression): ColumnSlot | undefined;
 }

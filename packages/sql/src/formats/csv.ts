@@ -40,7 +40,7 @@ function closingQuote(line: string, openingQuote: number): number {
  * Quotes the value if necessary, exactly as ksqlDB does, because keys must have the same bytes: the first value is
  * quoted unless it begins with a letter or digit.
  */
-export function quoted(value: string, delimiter: string, isFirst: boolean): string {
+export function quoteCsvField(value: string, delimiter: string, isFirst: boolean): string {
   const isBare = !(isFirst ? misreadFirst : misread).test(value) && !value.includes(delimiter);
   return isBare ? value : `"${value.replaceAll('"', '""')}"`;
 }

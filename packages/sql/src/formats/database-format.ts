@@ -2,7 +2,9 @@
  * The keys and values that a connector writes for a database's table, in JSON or with a schema. A value that does not
  * fit costs only its column, because a skipped change would leave an outdated row.
  */
+
 import type { RecordOrigin } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import {
   isEnvelope,
   isOperation,
@@ -14,17 +16,17 @@ import {
   type Type,
 } from "@samsa/values";
 import type { Envelope } from "../sources/source.ts";
-import { type Document, documentReader, jsonDocuments, oncePerType } from "./documents.ts";
+import { type DecodedDocument, documentReader, jsonDocuments, memoizeByType } from "./documents.ts";
 import { formatOf } from "./format-of.ts";
 import type { FormatColumn, FormatSettings, RowFormat } from "./row-format.ts";
 import { fieldsOfColumns } from "./typed/aligned-types.ts";
-import type { Guard } from "./typed/typed-readers.ts";
+import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
 
 /** The column that gets the operation of Debezium's envelope. */
 export const operationColumn = "__OP";
 
 /** The metadata of a record, in addition to its row. */
-export interface RecordNotes {
+export interface RecordMetadata {
   operation: Operation | undefined;
   /** The indexes of the value columns that have Debezium's placeholder. They are NULL in the row. */
   readonly unchanged: number[];
@@ -36,14 +38,14 @@ type Decode = RowFormat["decode"];
 
 interface ReaderOptions {
   readonly types: RecordTypes | undefined;
-  readonly notes: RecordNotes;
+  readonly notes: RecordMetadata;
 }
 
 /** Undefined if the format has no structs. */
 function documentsOf({
   name,
   schemas,
-}: FormatSettings): ((bytes: Buffer, origin?: RecordOrigin) => Document) | undefined {
+}: FormatSettings): ((bytes: Buffer, origin?: RecordOrigin) => DecodedDocument) | undefined {
   if (schemas !== undefined) return (bytes, origin) => schemas.documentOf(bytes, origin);
   return name === "JSON" ? jsonDocuments() : undefined;
 }
@@ -58,7 +60,7 @@ export function databaseKeyReader(
   if (documentOf === undefined) return formatOf(settings, columns, "key").decode;
   const options = { written: types?.key };
   const [readStruct, readBare] = [documentReader(columns, true, options), documentReader(columns, false, options)];
-  const misfitOf = oncePerType((type) => {
+  const misfitOf = memoizeByType((type) => {
     const unread = unreadFields(type, columns);
     if (unread === "") return undefined;
     return `The key also has ${unread}, which the PRIMARY KEY lacks. Rows that differ only there replace each other.`;
@@ -83,7 +85,7 @@ export function databaseValueReader(
   const report = (misfit: string): void => void notes.misfits.add(misfit);
   const readRow = documentReader(columns, true, { written: types?.value, guard: guardOf(types, notes), report });
   const own = columns.filter(({ name }) => name !== operationColumn);
-  const misfitOf = oncePerType((type) => renamedColumns(type, own, keys));
+  const misfitOf = memoizeByType((type) => renamedColumns(type, own, keys));
   const read: typeof readRow = (document, row, from) => {
     readRow(document, row, from);
     const misfit = notes.operation === "d" ? undefined : misfitOf(types?.value ?? document.type);
@@ -126,7 +128,7 @@ function renamedColumns(
   return `The row has no field for ${missing}, which is NULL. It may have been renamed: no column reads ${unread}.`;
 }
 
-function guardOf(types: RecordTypes | undefined, notes: RecordNotes): Guard {
+function guardOf(types: RecordTypes | undefined, notes: RecordMetadata): ColumnReaderWrapper {
   const isPlaceholder = placeholderTest(types?.placeholder);
   return (read, index) => (plain) => {
     if (isPlaceholder(plain)) {
@@ -136,7 +138,7 @@ function guardOf(types: RecordTypes | undefined, notes: RecordNotes): Guard {
     try {
       return read(plain);
     } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = messageOf(error);
       notes.misfits.add(`${reason.replace(/\.$/, "")}. The column is NULL.`);
       return null;
     }

@@ -1,7 +1,7 @@
 /** DELIMITED: the column values on one line. An empty value is NULL. */
 import { typeText } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import { quoted, splitLine } from "./csv.ts";
+import { quoteCsvField, splitLine } from "./csv.ts";
 import type { FormatColumn, RowFormat } from "./row-format.ts";
 import { textReader, textWriter } from "./text-values.ts";
 import { utf8Text } from "./utf8-text.ts";
@@ -29,7 +29,7 @@ export function delimitedFormat(columns: readonly FormatColumn[], delimiterSetti
         if (value === null) return "";
         const text = write(value);
         if (text === "") report?.(`${columns[index]?.name} is empty, which is NULL in DELIMITED.`);
-        return quoted(text, delimiter, index === 0);
+        return quoteCsvField(text, delimiter, index === 0);
       });
       return values.join(delimiter);
     },

@@ -1,4 +1,5 @@
 /** A key or a value as a plain value, with the type of its schema, and its conversion to columns. */
+import { BoundedMap } from "@samsa/env";
 import type { AnnotatedType } from "@samsa/registry/types";
 import { isPlainObject, parseExactJson, type Type, typeOfConnectName, withDeclaredTypes } from "@samsa/values";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -7,7 +8,7 @@ import { fieldsReader, type JsonOptions, valueReader } from "./json-readers.ts";
 import type { FormatColumn } from "./row-format.ts";
 import { type ColumnsReader, typedColumnsReader, typedReader } from "./typed/typed-readers.ts";
 
-export interface Document {
+export interface DecodedDocument {
   /** Numbers of JSON have all their digits. */
   readonly plain: unknown;
   /** The same object for all records with the same schema; undefined without one. */
@@ -16,7 +17,7 @@ export interface Document {
 }
 
 /** Compiles once for each type, and once for documents without one. */
-export function oncePerType<T>(compile: (type: Type | undefined) => T): (type: Type | undefined) => T {
+export function memoizeByType<T>(compile: (type: Type | undefined) => T): (type: Type | undefined) => T {
   const compiled = new WeakMap<object, T>();
   return (type) => {
     let result = compiled.get(type ?? compile);
@@ -29,7 +30,7 @@ export function oncePerType<T>(compile: (type: Type | undefined) => T): (type: T
 }
 
 /** The type of a schema, with what the header `samsa.types` declares. */
-export function declaredWith(schema: Type | undefined, declared: Type | undefined): Type | undefined {
+export function withHeaderTypes(schema: Type | undefined, declared: Type | undefined): Type | undefined {
   return schema !== undefined && declared !== undefined ? withDeclaredTypes(schema, declared) : (schema ?? declared);
 }
 
@@ -38,15 +39,15 @@ export function documentReader(
   columns: readonly FormatColumn[],
   isWrapped: boolean,
   options: JsonOptions,
-): (document: Document, row: SqlValue[], from: number) => void {
+): (document: DecodedDocument, row: SqlValue[], from: number) => void {
   const single = isWrapped ? undefined : columns[0];
-  const ofJson = oncePerType((schema): ColumnsReader => {
-    const own = { ...options, written: declaredWith(schema, options.written) };
+  const ofJson = memoizeByType((schema): ColumnsReader => {
+    const own = { ...options, written: withHeaderTypes(schema, options.written) };
     const read = single ? intoRow(valueReader(single.type, `\`${single.name}\``, own)) : fieldsReader(columns, "", own);
     return (plain, row, from) => readExactJson(() => read(plain, row, from));
   });
-  const ofSchema = oncePerType((schema): ColumnsReader => {
-    const written = declaredWith(schema, options.written) ?? anyJson;
+  const ofSchema = memoizeByType((schema): ColumnsReader => {
+    const written = withHeaderTypes(schema, options.written) ?? anyJson;
     if (single === undefined) return typedColumnsReader(written, columns, options.guard);
     return intoRow(typedReader(written, single.type, single.name));
   });
@@ -65,15 +66,14 @@ const anyJson: Type = { kind: "json", encoding: "inline" };
 const connectSchemasMax = 16;
 
 /** Parses JSON. Kafka Connect's JsonConverter writes `{ schema, payload }` by default, which gives the payload a type. */
-export function jsonDocuments(): (bytes: Buffer) => Document {
-  const types = new Map<string, Type>();
+export function jsonDocuments(): (bytes: Buffer) => DecodedDocument {
+  const types = new BoundedMap<string, Type>(connectSchemasMax);
   return (bytes) => {
     const plain = parseExactJson(bytes);
     if (!isPlainObject(plain) || !isPlainObject(plain.schema) || !("payload" in plain) || Object.keys(plain).length > 2)
       return { plain, type: undefined, isJson: true };
     const text = JSON.stringify(plain.schema);
     const type = types.get(text) ?? typeOfConnectSchema(plain.schema);
-    if (!types.has(text) && types.size >= connectSchemasMax) types.clear();
     types.set(text, type);
     return { plain: plain.payload, type, isJson: true };
   };

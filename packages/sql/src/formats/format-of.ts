@@ -15,13 +15,13 @@ import type {
 } from "./row-format.ts";
 import { protobufNosrFormat } from "./typed/protobuf-nosr.ts";
 
-export type Part = "key" | "value";
+export type RecordPart = "key" | "value";
 
 /** Throws an Error with the reason if the format does not support the columns. */
 export function formatOf(
   settings: FormatSettings,
   columns: readonly FormatColumn[],
-  part: Part,
+  part: RecordPart,
   options: ReadOptions = {},
 ): RowFormat {
   if (part === "key") refuseMaps(columns);
@@ -46,18 +46,21 @@ export function formatOf(
 }
 
 /** Whether the columns are the fields of an object, a record or a message. A single key column is not, as in ksqlDB. */
-export function isWrapped(settings: FormatSettings, columns: readonly FormatColumn[], part: Part): boolean {
+export function isWrapped(settings: FormatSettings, columns: readonly FormatColumn[], part: RecordPart): boolean {
   return columns.length !== 1 || settings.name === "PROTOBUF" || (settings.isWrapped ?? part === "value");
 }
 
-function refuseOtherSettings({ name, delimiter, schemaId, fullName, nullable }: FormatSettings, part: Part): void {
+function refuseOtherSettings(
+  { name, delimiter, schemaId, fullName, nullable }: FormatSettings,
+  part: RecordPart,
+): void {
   if (delimiter !== undefined && name !== "DELIMITED")
     throw new Error(`The format ${name} has no delimiter; only DELIMITED has one.`);
   const refuse = (property: string): never => {
     throw new Error(`The format ${name} does not support ${part.toUpperCase()}_${property}.`);
   };
-  if (schemaId !== undefined && !isOfRegistry(name)) refuse("SCHEMA_ID");
-  if (fullName !== undefined && !isOfRegistry(name)) refuse("SCHEMA_FULL_NAME");
+  if (schemaId !== undefined && !isRegistryFormat(name)) refuse("SCHEMA_ID");
+  if (fullName !== undefined && !isRegistryFormat(name)) refuse("SCHEMA_FULL_NAME");
   if (nullable !== undefined && !name.startsWith("PROTOBUF")) refuse("PROTOBUF_NULLABLE_REPRESENTATION");
 }
 
@@ -65,13 +68,13 @@ const registryNames: readonly RegistryFormatName[] = ["AVRO", "JSON_SR", "PROTOB
 const names: readonly FormatName[] = ["JSON", "DELIMITED", "KAFKA", "NONE", ...registryNames, "PROTOBUF_NOSR"];
 
 /** Whether the schemas of the format are in a registry. */
-export function isOfRegistry(name: FormatName): name is RegistryFormatName {
+export function isRegistryFormat(name: FormatName): name is RegistryFormatName {
   return (registryNames as readonly FormatName[]).includes(name);
 }
 
 /** Whether the format has a schema, in a registry or from the columns. */
 export function hasSchema(name: FormatName): boolean {
-  return isOfRegistry(name) || name === "PROTOBUF_NOSR";
+  return isRegistryFormat(name) || name === "PROTOBUF_NOSR";
 }
 
 /** Parses the name in KEY_FORMAT, VALUE_FORMAT or FORMAT. */

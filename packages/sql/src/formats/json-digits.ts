@@ -1,6 +1,6 @@
 /**
  * JSON numbers with all their digits. `JSON.parse` alone returns doubles, which are usually exact enough and take a
- * fraction of the time. A reader that needs all digits calls `missDigits`.
+ * fraction of the time. A reader that needs all digits calls `requestExactNumbers`.
  */
 import { parseExactJson } from "@samsa/values";
 
@@ -8,18 +8,18 @@ let isComplete = false;
 let areMissed = false;
 
 /** Whether each number that a double would change is an ExactNumber now. */
-export function hasDigits(): boolean {
+export function isReadingExactNumbers(): boolean {
   return isComplete;
 }
 
 /** Requests all digits. The returned null is discarded, since the whole text is read again. */
-export function missDigits(): null {
+export function requestExactNumbers(): null {
   areMissed = true;
   return null;
 }
 
 /**
- * Parses with doubles first, and again with all digits if `read` called `missDigits`. Parses with all digits at once if
+ * Parses with doubles first, and again with all digits if `read` called `requestExactNumbers`. Parses with all digits at once if
  * `needsDigits`.
  */
 export function readJson(text: string, needsDigits: boolean, read: (json: unknown) => void): void {

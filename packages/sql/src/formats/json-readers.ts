@@ -6,27 +6,27 @@ import { isExactNumber, isPlainObject, printJson, type Type } from "@samsa/value
 import { parseDecimal, rescale } from "../values/decimals.ts";
 import { type SqlType, type StructField, typeText } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import { hasDigits, missDigits } from "./json-digits.ts";
+import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import type { ReadOptions } from "./row-format.ts";
 import { textReader } from "./text-values.ts";
 import { fieldsOfColumns } from "./typed/aligned-types.ts";
-import { type ColumnsReader, type Guard, type PlainReader, typedReader } from "./typed/typed-readers.ts";
+import { type ColumnReaderWrapper, type ColumnsReader, type PlainReader, typedReader } from "./typed/typed-readers.ts";
 
 export interface JsonOptions extends ReadOptions {
   /** Only in an inserted row may a text stand for a BOOLEAN. */
   readonly isInserted?: boolean;
   /** For the outermost fields. */
-  readonly guard?: Guard;
+  readonly guard?: ColumnReaderWrapper;
 }
 
 /** Never called with null. */
 type Reader = (json: NonNullable<unknown>) => SqlValue;
 
-/** `place` names the value in errors. */
-export function valueReader(type: SqlType, place: string, options: JsonOptions = {}): PlainReader {
+/** `columnPath` names the value in errors. */
+export function valueReader(type: SqlType, path: string, options: JsonOptions = {}): PlainReader {
   const { written } = options;
-  if (written !== undefined && isEncoded(written, type)) return typedReader(written, type, place);
-  const read = readerOf(type, place, options);
+  if (written !== undefined && isEncoded(written, type)) return typedReader(written, type, path);
+  const read = readerOf(type, path, options);
   return (json) => (json === null || json === undefined ? null : read(json));
 }
 
@@ -47,14 +47,14 @@ function isEncoded(written: Type, { kind }: SqlType): boolean {
 }
 
 /** Whether any value of the type needs `written` to be read. */
-export function needsType(written: Type | undefined, type: SqlType): boolean {
+export function needsWriterType(written: Type | undefined, type: SqlType): boolean {
   if (written === undefined) return false;
   if (isEncoded(written, type)) return true;
-  if (type.kind === "ARRAY") return needsType(itemsOf(written), type.items);
-  if (type.kind === "MAP") return needsType(itemsOf(written), type.values);
+  if (type.kind === "ARRAY") return needsWriterType(itemsOf(written), type.items);
+  if (type.kind === "MAP") return needsWriterType(itemsOf(written), type.values);
   if (type.kind !== "STRUCT") return false;
   const types = typesOfFields(written, type.fields);
-  return type.fields.some((field, index) => needsType(types[index], field.type));
+  return type.fields.some((field, index) => needsWriterType(types[index], field.type));
 }
 
 function itemsOf(written: Type | undefined): Type | undefined {
@@ -75,11 +75,15 @@ const spellingsMax = 1_000;
  * Reads the fields of an object into a row. Names are case-insensitive. The first of several fields with the same name
  * wins, unless columns differ only in case, too.
  */
-export function fieldsReader(fields: readonly StructField[], place: string, options: JsonOptions = {}): ColumnsReader {
+export function fieldsReader(
+  fields: readonly StructField[],
+  columnPath: string,
+  options: JsonOptions = {},
+): ColumnsReader {
   const { guard = (read) => read, ...inner } = options;
   const types = typesOfFields(options.written, fields);
   const readers = fields.map(({ name, type }, index) => {
-    const path = `${place === "" ? "" : `${place}->`}\`${name}\``;
+    const path = `${columnPath === "" ? "" : `${columnPath}->`}\`${name}\``;
     return guard(valueReader(type, path, { ...inner, written: types[index] }), index);
   });
   const indexes = Map.groupBy(fields.keys(), (index) => fields[index]?.name.toUpperCase());
@@ -91,7 +95,9 @@ export function fieldsReader(fields: readonly StructField[], place: string, opti
   };
   return (json, row, from) => {
     if (!isPlainObject(json))
-      throw new Error(`${place === "" ? "The row" : place} should be an object, but the JSON has ${shown(json)}.`);
+      throw new Error(
+        `${columnPath === "" ? "The row" : columnPath} should be an object, but the JSON has ${shown(json)}.`,
+      );
     const end = from + fields.length;
     for (let index = from; index < end; index++) row[index] = unread;
     for (const name in json) {
@@ -105,11 +111,11 @@ export function fieldsReader(fields: readonly StructField[], place: string, opti
   };
 }
 
-function readerOf(type: SqlType, place: string, options: JsonOptions): Reader {
+function readerOf(type: SqlType, path: string, options: JsonOptions): Reader {
   const ofItems = { ...options, written: itemsOf(options.written) };
   switch (type.kind) {
     case "INT": {
-      const readOther = otherReader(type, place, options);
+      const readOther = otherReader(type, path, options);
       return (json) => {
         return typeof json === "number" && (json | 0) === json ? json | 0 : readOther(json);
       };
@@ -118,18 +124,18 @@ function readerOf(type: SqlType, place: string, options: JsonOptions): Reader {
     case "DATE":
     case "TIME":
     case "TIMESTAMP": {
-      const readOther = otherReader(type, place, options);
+      const readOther = otherReader(type, path, options);
       return (json) => {
         // Adding zero turns -0 into 0.
         return Number.isSafeInteger(json) ? (json as number) + 0 : readOther(json);
       };
     }
     case "DOUBLE": {
-      const readOther = otherReader(type, place, options);
+      const readOther = otherReader(type, path, options);
       return (json) => (typeof json === "number" ? json : readOther(json));
     }
     case "DECIMAL": {
-      const readOther = otherReader(type, place, options);
+      const readOther = otherReader(type, path, options);
       const factor = 10 ** type.scale;
       const limit = Math.min(10 ** type.precision, exactDigitsLimit);
       return (json) => {
@@ -139,35 +145,35 @@ function readerOf(type: SqlType, place: string, options: JsonOptions): Reader {
       };
     }
     case "BOOLEAN": {
-      const readOther = otherReader(type, place, options);
+      const readOther = otherReader(type, path, options);
       return (json) => {
         if (typeof json === "boolean") return json;
-        if (options.isInserted !== true) throw wrong(place, type, json);
+        if (options.isInserted !== true) throw wrong(path, type, json);
         return readOther(json);
       };
     }
     case "VARCHAR":
       return (json) => (typeof json === "string" ? json : textOf(json));
     case "BYTES":
-      return otherReader(type, place, options);
+      return otherReader(type, path, options);
     case "ARRAY": {
-      const readItem = valueReader(type.items, `${place}[]`, ofItems);
+      const readItem = valueReader(type.items, `${path}[]`, ofItems);
       return (json) => {
-        if (!Array.isArray(json)) throw wrong(place, type, json);
+        if (!Array.isArray(json)) throw wrong(path, type, json);
         return json.map(readItem);
       };
     }
     case "MAP": {
-      const readValue = valueReader(type.values, `${place}[]`, ofItems);
+      const readValue = valueReader(type.values, `${path}[]`, ofItems);
       return (json) => {
-        if (!isPlainObject(json)) throw wrong(place, type, json);
+        if (!isPlainObject(json)) throw wrong(path, type, json);
         const map = new Map<SqlValue, SqlValue>();
         for (const key in json) map.set(key, readValue(json[key]));
         return map;
       };
     }
     case "STRUCT": {
-      const readFields = fieldsReader(type.fields, place, options);
+      const readFields = fieldsReader(type.fields, path, options);
       return (json) => {
         const values: SqlValue[] = [];
         readFields(json, values, 0);
@@ -181,7 +187,7 @@ function readerOf(type: SqlType, place: string, options: JsonOptions): Reader {
 const exactDigitsLimit = 1e15;
 
 /** For values that `JSON.parse` did not return as that type: texts, and numbers with all their digits. */
-function otherReader(type: SqlType, place: string, { report }: JsonOptions): Reader {
+function otherReader(type: SqlType, path: string, { report }: JsonOptions): Reader {
   const readText = textReader(type);
   const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
   const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
@@ -191,29 +197,29 @@ function otherReader(type: SqlType, place: string, { report }: JsonOptions): Rea
     if (decimal === undefined) return text;
     const whole = rescale(decimal.digits, decimal.scale, 0, "down");
     if (rescale(whole, 0, decimal.scale) !== decimal.digits)
-      report?.(`${place} is ${typeText(type)}, so ${text.slice(0, shownLengthMax)} has lost its fraction.`);
+      report?.(`${path} is ${typeText(type)}, so ${text.slice(0, shownLengthMax)} has lost its fraction.`);
     return String(whole);
   };
   return (json) => {
-    if (typeof json === "number" && !hasDigits()) return missDigits();
+    if (typeof json === "number" && !isReadingExactNumbers()) return requestExactNumbers();
     const digits = isExactNumber(json)
       ? json.rawJSON
       : typeof json === "number" || typeof json === "bigint"
         ? `${json}`
         : undefined;
     const text = digits !== undefined && isNumeric ? withoutFraction(digits) : json;
-    if (typeof text !== "string") throw wrong(place, type, json);
+    if (typeof text !== "string") throw wrong(path, type, json);
     try {
       return readText(text);
     } catch {
-      throw wrong(place, type, json);
+      throw wrong(path, type, json);
     }
   };
 }
 
 /** JSON that is not a string, as text. Numbers keep their digits, even nested ones. */
 function textOf(json: NonNullable<unknown>): string | null {
-  return typeof json === "boolean" || hasDigits() ? printJson(json) : missDigits();
+  return typeof json === "boolean" || isReadingExactNumbers() ? printJson(json) : requestExactNumbers();
 }
 
 /** Characters of an invalid value that an error shows. */
@@ -224,6 +230,6 @@ function shown(json: unknown): string {
   return text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)}…` : text;
 }
 
-function wrong(place: string, type: SqlType, json: unknown): Error {
-  return new Error(`${place} is ${typeText(type)}, but the JSON has ${shown(json)}.`);
+function wrong(path: string, type: SqlType, json: unknown): Error {
+  return new Error(`${path} is ${typeText(type)}, but the JSON has ${shown(json)}.`);
 }

@@ -1,7 +1,7 @@
 /** JSON: an object with a field for each column, or the bare value of a single column. */
 import { type SqlType, typeText } from "../values/sql-type.ts";
 import { readJson } from "./json-digits.ts";
-import { fieldsReader, needsType, valueReader } from "./json-readers.ts";
+import { fieldsReader, needsWriterType, valueReader } from "./json-readers.ts";
 import { fieldsWriter, valueWriter } from "./json-writers.ts";
 import { plainReader } from "./plain-json.ts";
 import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
@@ -11,7 +11,7 @@ import { utf8Text } from "./utf8-text.ts";
 export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean, given: ReadOptions = {}): RowFormat {
   for (const { name, type } of columns) refuseOtherKeys(type, name);
   const single = !isWrapped && columns.length === 1 ? columns[0] : undefined;
-  const isTyped = needsType(given.written, single?.type ?? { kind: "STRUCT", fields: columns });
+  const isTyped = needsWriterType(given.written, single?.type ?? { kind: "STRUCT", fields: columns });
   const options = isTyped ? given : { report: given.report };
   const hasDecimals = columns.some(({ type }) => typeText(type).includes("DECIMAL("));
   // A double does not show that it has lost decimal places.

@@ -27,14 +27,14 @@ export function plainReader(columns: readonly FormatColumn[]): PlainReader | und
   const types = columns.map(({ type }) => type);
   if (indexes.size < columns.length || types.some(({ kind }) => otherKinds.includes(kind))) return undefined;
   const lastFields: KnownField[] = [];
-  const fieldAt = (place: number): KnownField | undefined => {
-    const last = lastFields[place];
+  const fieldAt = (position: number): KnownField | undefined => {
+    const last = lastFields[position];
     if (last !== undefined && skipBytes(last.name)) return last;
     const name = readName();
-    if (name === undefined || place >= fieldsMax) return undefined;
+    if (name === undefined || position >= fieldsMax) return undefined;
     const index = indexes.get(name.toString("utf8", 0, name.length - 1).toUpperCase());
     const field = { name: Buffer.from(name), index };
-    lastFields[place] = field;
+    lastFields[position] = field;
     return field;
   };
   return (source, row, from) => {
@@ -42,8 +42,8 @@ export function plainReader(columns: readonly FormatColumn[]): PlainReader | und
     if (!skip(openBrace)) return false;
     const end = from + types.length;
     for (let index = from; index < end; index++) row[index] = unread;
-    for (let place = 0; place === 0 || skip(comma); place++) {
-      const field = skip(quote) ? fieldAt(place) : undefined;
+    for (let position = 0; position === 0 || skip(comma); position++) {
+      const field = skip(quote) ? fieldAt(position) : undefined;
       if (field === undefined || !skip(colon)) return false;
       const { index } = field;
       const value = readValue(index === undefined ? undefined : types[index]);
@@ -154,7 +154,7 @@ function readText(type: SqlType | undefined): string | null | undefined {
   if (type.kind !== "VARCHAR") return undefined;
   if (bits > 127 || end - start > copiedLengthMax) return source.toString(bits > 127 ? "utf8" : "latin1", start, end);
   let text = "";
-  for (let place = start; place < end; place++) text += String.fromCharCode(source[place] ?? 0);
+  for (let position = start; position < end; position++) text += String.fromCharCode(source[position] ?? 0);
   return text;
 }
 
@@ -198,11 +198,11 @@ function readNumber(type: SqlType | undefined): SqlValue | undefined {
 function readDigits(before: number): number {
   const source = bytes;
   let digits = before;
-  let place = at;
-  for (let byte = source[place]; isDigit(byte); byte = source[++place]) {
+  let position = at;
+  for (let byte = source[position]; isDigit(byte); byte = source[++position]) {
     digits = digits * 10 + byte - zero;
   }
-  at = place;
+  at = position;
   return digits;
 }
 

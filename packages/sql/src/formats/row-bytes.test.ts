@@ -62,10 +62,10 @@ test("the binary row encoding stays compatible with previously stored rows", () 
 test("decoding a corrupt binary row throws an Error", () => {
   let refused = 0;
   fc.assert(
-    fc.property(anyRow, fc.nat(), fc.nat(255), (row, place, byte) => {
+    fc.property(anyRow, fc.nat(), fc.nat(255), (row, position, byte) => {
       const bytes = encode(row);
-      assert.throws(() => rowBytes.decode(bytes.subarray(0, place % bytes.length)), Error);
-      bytes[place % bytes.length] = byte;
+      assert.throws(() => rowBytes.decode(bytes.subarray(0, position % bytes.length)), Error);
+      bytes[position % bytes.length] = byte;
       try {
         rowBytes.decode(bytes);
       } catch (error) {

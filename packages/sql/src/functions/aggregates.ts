@@ -3,7 +3,7 @@ import type { World } from "@samsa/env";
 import { offsetFunctions } from "./aggregates/by-offset.ts";
 import { collectionFunctions } from "./aggregates/collections.ts";
 import { countDistinct } from "./aggregates/count-distinct.ts";
-import { extremeFunctions } from "./aggregates/extremes.ts";
+import { minMaxFunctions } from "./aggregates/extremes.ts";
 import { statisticFunctions } from "./aggregates/statistics.ts";
 import { sumFunctions } from "./aggregates/sums.ts";
 import type { SqlFunction } from "./sql-function.ts";
@@ -13,7 +13,7 @@ export function aggregateFunctions(world: Pick<World, "clock">): readonly SqlFun
     ...sumFunctions,
     ...statisticFunctions,
     ...collectionFunctions,
-    ...extremeFunctions,
+    ...minMaxFunctions,
     ...offsetFunctions(world),
     countDistinct,
   ];

@@ -7,6 +7,7 @@ import { mapFunctions } from "./collections/maps.ts";
 import { nullFunctions } from "./collections/nulls.ts";
 import { tableFunctions } from "./collections/table-functions.ts";
 import { jsonFunctions } from "./json/json.ts";
+import { nondeterministicFunctions } from "./nondeterministic.ts";
 import { numberFunctions } from "./numbers.ts";
 import type { SqlFunction } from "./sql-function.ts";
 import { bytesFunctions } from "./text/bytes.ts";
@@ -17,7 +18,6 @@ import { textOrBytesFunctions } from "./text/text-or-bytes.ts";
 import { urlFunctions } from "./text/url.ts";
 import { timeFunctions } from "./time/time.ts";
 import { timeUnitFunctions } from "./time/time-units.ts";
-import { worldFunctions } from "./world.ts";
 
 export function builtInFunctions(world: Pick<World, "clock" | "random">): readonly SqlFunction[] {
   return [
@@ -35,7 +35,7 @@ export function builtInFunctions(world: Pick<World, "clock" | "random">): readon
     urlFunctions,
     timeFunctions,
     timeUnitFunctions,
-    worldFunctions(world),
+    nondeterministicFunctions(world),
     aggregateFunctions(world),
     tableFunctions,
   ].flat();

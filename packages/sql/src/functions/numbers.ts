@@ -1,7 +1,7 @@
 /** Functions of numbers: signs, rounding, powers, trigonometry, distances. */
 import type { World } from "@samsa/env";
 import { type BigintValue, bigintOperators } from "../values/bigints.ts";
-import { wholeOfDouble } from "../values/casts.ts";
+import { truncateDouble } from "../values/casts.ts";
 import { compareValues } from "../values/comparing.ts";
 import { decimalOfDouble, doubleOfDecimal, type Rounding, rescale } from "../values/decimals.ts";
 import { type DecimalSqlType, double, type SqlType } from "../values/sql-type.ts";
@@ -114,7 +114,7 @@ function toDigits(name: string, rounding: Rounding, description: string): SqlFun
     ),
     typedScalar(name, ["DECIMAL", "INT"], sameAsFirst, ({ arguments: [type] }) => roundDecimal(type, rounding)),
     scalar(name, ["DOUBLE"], "BIGINT", (value: number) =>
-      wholeOfDouble(rounding === "down" ? value : Math.round(value), 64),
+      truncateDouble(rounding === "down" ? value : Math.round(value), 64),
     ),
     scalar(name, ["DOUBLE", "INT"], "DOUBLE", (value: number, places: number) => roundDouble(value, places, rounding)),
   ];
@@ -131,8 +131,8 @@ function roundDecimal(type: SqlType | undefined, rounding: Rounding): (digits: b
   return (digits, places = 0) => {
     if (places >= scale) return digits;
     // No number has that many digits before the decimal point.
-    const place = places >= 0 ? places : Math.max(places, scale - String(digits).length - 1);
-    return rescale(rescale(digits, scale, place, rounding), place, scale);
+    const roundedScale = places >= 0 ? places : Math.max(places, scale - String(digits).length - 1);
+    return rescale(rescale(digits, scale, roundedScale, rounding), roundedScale, scale);
   };
 }
 

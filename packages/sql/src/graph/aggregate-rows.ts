@@ -5,16 +5,16 @@ import type { Aggregate, GroupWindow } from "../plan/steps.ts";
 import type { KeyWindow } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { Flow, Key, KeyShape, StreamFlow, TableFlow } from "./flow.ts";
-import { evaluated, type GraphContext, type ProcessingLog } from "./graph-context.ts";
-import { type Totals, totalsOf } from "./group-totals.ts";
+import { evaluateOrLog, type GraphContext, type ProcessingLog } from "./graph-context.ts";
+import { type GroupAggregator, groupAggregatorOf } from "./group-totals.ts";
 import { keyReader, keyWriter } from "./key-writer.ts";
-import { innerKey } from "./row-reader.ts";
+import { keyWithoutWindow } from "./row-reader.ts";
 
 export function aggregateRows(step: Aggregate, flow: Flow, context: GraphContext): Flow {
   const { groupBy, window } = step;
   const columns = groupBy.map(({ type }, index) => ({ name: `KEY_${index}`, type }));
   const key = step.isKey ? flow.key : { format: context.keyFormat, columns };
-  const totals = totalsOf(step.calls, context.log);
+  const totals = groupAggregatorOf(step.calls, context.log);
   const stored =
     flow.kind === "stream" ? ofStream(step, flow, key, totals, context) : ofTable(step, flow, key, totals, context);
   const rowOf = rowMaker(totals, key);
@@ -41,12 +41,12 @@ function grouping(
   const parameters = calls.flatMap((call) => call.arguments);
   return {
     keyOf(row) {
-      const values = groupBy.map((each) => evaluated(each, row, log));
+      const values = groupBy.map((each) => evaluateOrLog(each, row, log));
       if (!values.includes(null)) return write(values);
       log({ doing, reason: "the row has NULL there" });
       return null;
     },
-    valuesOf: (row) => parameters.map((each) => evaluated(each, row, log)),
+    valuesOf: (row) => parameters.map((each) => evaluateOrLog(each, row, log)),
   };
 }
 
@@ -56,7 +56,7 @@ function ofStream(
   step: Aggregate,
   { stream }: StreamFlow,
   key: KeyShape,
-  { initial, add, merge }: Totals,
+  { initial, add, merge }: GroupAggregator,
   { log, nameOf }: GraphContext,
 ): StoredTotals {
   const { keyOf, valuesOf } = grouping(step, key, log);
@@ -95,7 +95,7 @@ function ofTable(
   step: Aggregate,
   { table }: TableFlow,
   key: KeyShape,
-  { initial, add, subtract }: Totals,
+  { initial, add, subtract }: GroupAggregator,
   { log, nameOf }: GraphContext,
 ): StoredTotals {
   const { keyOf, valuesOf } = grouping(step, key, log);
@@ -106,10 +106,10 @@ function ofTable(
 }
 
 /** A row has the GROUP BY values, the results of the aggregate functions, and the window. */
-function rowMaker({ results }: Totals, key: KeyShape): (key: Key, states: Row) => Row {
+function rowMaker({ results }: GroupAggregator, key: KeyShape): (key: Key, states: Row) => Row {
   const read = keyReader(key);
   return (recordKey, states) => {
-    const row = [...read(innerKey(recordKey)), ...results(states)];
+    const row = [...read(keyWithoutWindow(recordKey)), ...results(states)];
     return isWindowed(recordKey) ? [...row, recordKey.startMs, recordKey.endMs] : row;
   };
 }

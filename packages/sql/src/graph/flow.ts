@@ -38,7 +38,7 @@ export interface TableFlow extends Keyed {
 export type Flow = StreamFlow | TableFlow;
 
 /** The row of a record without a value. In streams the value is null, although the type does not say so. */
-export const noRow: Row = null as unknown as Row;
+export const tombstoneRow: Row = null as unknown as Row;
 
 /** A store of the graph, and the mapping from its entries to result rows. */
 export interface StoredRows {

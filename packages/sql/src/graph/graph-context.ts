@@ -1,8 +1,9 @@
 /** What the steps of a graph share. */
+import { messageOf } from "@samsa/env";
 import type { Builder } from "@samsa/streams";
 import { nullOperand } from "../expressions/compiled.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
-import type { Computed } from "../plan/steps.ts";
+import type { PlannedExpression } from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
 export interface GraphContext {
@@ -24,15 +25,15 @@ export interface GraphContext {
 }
 
 /** Called for rows and expressions that could not be read or evaluated. */
-export type ProcessingLog = (problem: Problem) => void;
+export type ProcessingLog = (problem: ProcessingError) => void;
 
-export interface Problem {
+export interface ProcessingError {
   /** What was attempted. */
   readonly doing: string;
   readonly reason: string;
 }
 
-export function names(): GraphContext["nameOf"] {
+export function processorNamer(): GraphContext["nameOf"] {
   const counts = new Map<string, number>();
   return (what) => {
     const count = (counts.get(what) ?? 0) + 1;
@@ -42,16 +43,12 @@ export function names(): GraphContext["nameOf"] {
 }
 
 /** Evaluates an expression; returns null and logs the problem if it fails. */
-export function evaluated({ evaluate, text }: Computed, row: Row, log: ProcessingLog): SqlValue {
+export function evaluateOrLog({ evaluate, text }: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
   try {
     return evaluate(row);
   } catch (error) {
     if (error === nullOperand) return null;
-    log({ doing: `taking ${text}`, reason: reasonOf(error) });
+    log({ doing: `evaluating ${text}`, reason: messageOf(error) });
     return null;
   }
-}
-
-export function reasonOf(error: unknown): string {
-  return Error.isError(error) ? error.message : String(error);
 }

@@ -1,10 +1,11 @@
 /** Runs all aggregate functions of a query on the rows of a group. */
+import { messageOf } from "@samsa/env";
 import type { AggregateCall } from "../plan/steps.ts";
 import type { Row } from "../values/sql-value.ts";
-import { type ProcessingLog, reasonOf } from "./graph-context.ts";
+import type { ProcessingLog } from "./graph-context.ts";
 
 /** The state of a group is a row with the state of each call. */
-export interface Totals {
+export interface GroupAggregator {
   readonly initial: () => Row;
   readonly add: (states: Row, values: Row) => Row;
   readonly subtract: (states: Row, values: Row) => Row;
@@ -13,7 +14,7 @@ export interface Totals {
 }
 
 /** `values` has the arguments of all calls, one after the other. A call that fails keeps its state unchanged. */
-export function totalsOf(calls: readonly AggregateCall[], log: ProcessingLog): Totals {
+export function groupAggregatorOf(calls: readonly AggregateCall[], log: ProcessingLog): GroupAggregator {
   const changing =
     (what: "add" | "subtract") =>
     (states: Row, values: Row): Row => {
@@ -25,7 +26,7 @@ export function totalsOf(calls: readonly AggregateCall[], log: ProcessingLog): T
         try {
           return aggregator[what]?.(state, ...own) ?? null;
         } catch (error) {
-          log({ doing: `taking ${text}`, reason: reasonOf(error) });
+          log({ doing: `evaluating ${text}`, reason: messageOf(error) });
           return state;
         }
       });
@@ -40,10 +41,10 @@ export function totalsOf(calls: readonly AggregateCall[], log: ProcessingLog): T
       calls.map(({ aggregator, text }, index) => {
         try {
           const reason = aggregator.misfit?.(states[index] ?? null);
-          if (reason !== undefined) log({ doing: `taking ${text}`, reason });
+          if (reason !== undefined) log({ doing: `evaluating ${text}`, reason });
           return aggregator.result(states[index] ?? null);
         } catch (error) {
-          log({ doing: `taking ${text}`, reason: reasonOf(error) });
+          log({ doing: `evaluating ${text}`, reason: messageOf(error) });
           return null;
         }
       }),

@@ -5,10 +5,10 @@ import { rowBytes } from "../formats/row-bytes.ts";
 import type { Join, JoinSide } from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { Flow, Key, KeyShape, StreamFlow, TableFlow } from "./flow.ts";
-import { evaluated, type GraphContext, type ProcessingLog } from "./graph-context.ts";
+import { evaluateOrLog, type GraphContext, type ProcessingLog } from "./graph-context.ts";
 import { isSameFormat, keyTranslation, keyWriter } from "./key-writer.ts";
 import { rekeyedBy } from "./row-steps.ts";
-import { hasForeignKeys } from "./source-keys.ts";
+import { hasIrreproducibleKeys } from "./source-keys.ts";
 
 type Joiner = (left: Row | null, right: Row | null) => Row;
 
@@ -18,7 +18,7 @@ export function joinRows(step: Join, left: Flow, right: Flow, context: GraphCont
   if (left.kind === "table") throw new Error("the planner refuses a table on the left of a stream");
   const key = sharedKey(step, left, right, context);
   const { step: read, isTable } = step.right;
-  const repartitioned = isTable && read.type === "read" && hasForeignKeys(read.source) ? read.source : undefined;
+  const repartitioned = isTable && read.type === "read" && hasIrreproducibleKeys(read.source) ? read.source : undefined;
   // The table has lost the partitions of its producer, which those of the stream may match.
   const isKey = step.left.isKey && (repartitioned === undefined || left.window !== undefined);
   const leftStream = keyedAs(key, { ...step.left, isKey }, left, context.log);
@@ -43,8 +43,8 @@ function joinerOf({ left, right, hasKeyColumn }: Join, log: ProcessingLog): Join
   return (leftRow, rightRow) => {
     const row = [...(leftRow ?? noLeft), ...(rightRow ?? noRight)];
     if (!hasKeyColumn) return row;
-    const ofLeft = leftRow === null ? null : evaluated(left.on, leftRow, log);
-    return [...row, ofLeft ?? (rightRow === null ? null : evaluated(right.on, rightRow, log))];
+    const ofLeft = leftRow === null ? null : evaluateOrLog(left.on, leftRow, log);
+    return [...row, ofLeft ?? (rightRow === null ? null : evaluateOrLog(right.on, rightRow, log))];
   };
 }
 
@@ -126,5 +126,5 @@ function joinTables(
 
 function foreignKey({ on }: JoinSide, key: KeyShape, log: ProcessingLog): (row: Row) => Key | null {
   const write = keyWriter(key);
-  return (row) => write([evaluated(on, row, log)]);
+  return (row) => write([evaluateOrLog(on, row, log)]);
 }

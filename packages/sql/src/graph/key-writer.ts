@@ -2,7 +2,7 @@
 import { bufferOf } from "@samsa/values";
 import { formatOf } from "../formats/format-of.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
-import { unchanged } from "../values/casts.ts";
+import { identityConversion } from "../values/casts.ts";
 import { isSameType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningOf } from "../values/widening.ts";
@@ -36,7 +36,7 @@ export function keyTranslation(from: KeyShape, to: KeyShape, report?: Report): (
   const write = keyWriter(to, report);
   const conversions = from.columns.map(({ type }, index) => wideningOf(type, to.columns[index]?.type ?? type));
   const translated = (key: Uint8Array): Uint8Array | null =>
-    write(read(key).map((value, index) => (value === null ? null : (conversions[index] ?? unchanged)(value))));
+    write(read(key).map((value, index) => (value === null ? null : (conversions[index] ?? identityConversion)(value))));
   return (key) => {
     if (!("startMs" in key)) return translated(key);
     const inner = translated(key.key);

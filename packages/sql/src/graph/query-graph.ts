@@ -2,26 +2,26 @@
 import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
 import { sourcesOf } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { hasTypesHeader, startOf } from "../catalogue/settings.ts";
+import { hasTypesHeader, offsetResetOf } from "../catalogue/settings.ts";
 import { hasSchema } from "../formats/format-of.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import { buildGraph } from "./build-graph.ts";
 import type { Key, StoredRows, TableFlow } from "./flow.ts";
-import { type GraphContext, names, type ProcessingLog } from "./graph-context.ts";
+import { type GraphContext, type ProcessingLog, processorNamer } from "./graph-context.ts";
 import { keyReader, keyWriter } from "./key-writer.ts";
 import { typesHeaderOf } from "./result-types.ts";
-import { innerKey } from "./row-reader.ts";
+import { keyWithoutWindow } from "./row-reader.ts";
 import { writeRows } from "./write-rows.ts";
 
 export interface QueryGraph {
   readonly builder: Builder;
   /** Where the rows of the resulting table can be looked up. */
-  readonly rows: KeptRows | undefined;
+  readonly rows: MaterializedRows | undefined;
 }
 
 /** The materialized rows of a query's table, laid out as in `Read`, as if they came from its topic. */
-export interface KeptRows extends Omit<StoredRows, "rowOf"> {
+export interface MaterializedRows extends Omit<StoredRows, "rowOf"> {
   readonly view: View<Key, Row>;
   /** Returns null if there is no such row. */
   readonly rowOf: (key: Key, stored: ValueAndTimestamp<Row>) => Row | null;
@@ -43,10 +43,10 @@ export function queryGraph(query: PersistentQuery, target: Source, log: Processi
     builder,
     keyFormat: innerKeyFormat(target, isOfFirstRelease),
     hasRawKeys: isOfFirstRelease,
-    from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? startOf(properties))),
+    from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? offsetResetOf(properties))),
     firstOffsets,
     log,
-    nameOf: names(),
+    nameOf: processorNamer(),
   };
   const flow = buildGraph(isKeeper ? plan.step.from : plan.step, context);
   const header = version > 2 && hasTypesHeader(properties) ? typesHeaderOf(target) : undefined;
@@ -54,7 +54,11 @@ export function queryGraph(query: PersistentQuery, target: Source, log: Processi
   return { builder, rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined };
 }
 
-function keptRows({ key, window: keyWindow }: TableFlow, { rowOf, ...rows }: StoredRows, isWhole = false): KeptRows {
+function keptRows(
+  { key, window: keyWindow }: TableFlow,
+  { rowOf, ...rows }: StoredRows,
+  isWhole = false,
+): MaterializedRows {
   const read = keyReader(key);
   const areSame = rows.hasOwnKeys === true || key.format.name === "KAFKA";
   return {
@@ -66,7 +70,7 @@ function keptRows({ key, window: keyWindow }: TableFlow, { rowOf, ...rows }: Sto
       if (row === null || isWhole) return row;
       const window = "startMs" in recordKey ? [recordKey.startMs, recordKey.endMs] : [];
       // The partition and the offset in the topic are unknown.
-      return [...row, timestamp, null, null, ...read(innerKey(recordKey)), ...window];
+      return [...row, timestamp, null, null, ...read(keyWithoutWindow(recordKey)), ...window];
     },
   };
 }

@@ -6,11 +6,11 @@ import type { Read } from "../plan/steps.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
-import { type Flow, type Key, noRow } from "./flow.ts";
+import { type Flow, type Key, tombstoneRow } from "./flow.ts";
 import type { GraphContext } from "./graph-context.ts";
 import { keyBytes, type RecordHeader, rowReader, undecodedBytes } from "./row-reader.ts";
 import { isTruncated, SourceChanges, type SourceRecord } from "./source-changes.ts";
-import { hasForeignKeys, keyShapeOf, sourceKeys } from "./source-keys.ts";
+import { hasIrreproducibleKeys, keyShapeOf, sourceKeys } from "./source-keys.ts";
 
 type Records = Stream<Key, Uint8Array>;
 type ChangeOf = SourceChanges["changeOf"];
@@ -25,7 +25,7 @@ export function readRows(step: Read, context: GraphContext): Flow {
     from: source.kind === "TABLE" ? "earliest" : from(source.topic),
     ...(time === undefined ? {} : { timestamp: (record: SourceRecord) => changes.timeOf(record) }),
   });
-  const hasOwnKeys = hasForeignKeys(source);
+  const hasOwnKeys = hasIrreproducibleKeys(source);
   const firstOffsets = source.kind === "STREAM" ? context.firstOffsets?.get(source.topic) : undefined;
   const changeOf: ChangeOf = (record, origin, previous) =>
     (origin?.offset ?? 0) < (firstOffsets?.[origin?.partition ?? 0] ?? 0)
@@ -47,7 +47,8 @@ function rowsOf(records: Records, changeOf: ChangeOf): Stream<Key, Row> {
     () => ({
       process(record, { forward, origin }) {
         const change = changeOf(record, origin);
-        if (typeof change === "object") forward({ value: change.row ?? noRow, headers: passedOn(record.headers) });
+        if (typeof change === "object")
+          forward({ value: change.row ?? tombstoneRow, headers: passedOn(record.headers) });
       },
     }),
     { value: rowBytes },
@@ -84,7 +85,7 @@ function rekeyedRows(
             row && [position.partition, ...areLarge.map((isLarge, index) => (isLarge ? (row[index] ?? null) : null))],
             record.timestamp,
           );
-          context.forward({ key, value: row ?? noRow, headers });
+          context.forward({ key, value: row ?? tombstoneRow, headers });
         };
         // The key is null for records without one, although the type does not say so.
         if (typeof change === "object") emit(change.key as Key, change.row);

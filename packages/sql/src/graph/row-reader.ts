@@ -2,8 +2,8 @@
 import type { RecordOrigin } from "@samsa/client";
 import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/streams";
 import { bufferOf, envelopeType, type RecordTypes, TypesHeaderReader, typesHeaderName } from "@samsa/values";
-import { databaseKeyReader, databaseValueReader, type RecordNotes } from "../formats/database-format.ts";
-import { formatOf, isWrapped, type Part } from "../formats/format-of.ts";
+import { databaseKeyReader, databaseValueReader, type RecordMetadata } from "../formats/database-format.ts";
+import { formatOf, isWrapped, type RecordPart } from "../formats/format-of.ts";
 import type { FormatSettings, RowFormat } from "../formats/row-format.ts";
 import { columnsOf, type KeyWindow, type Source, type SourceColumnRole } from "../sources/source.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -14,7 +14,7 @@ export interface RecordHeader {
   readonly value: string | Uint8Array | null;
 }
 
-export interface RecordPlace {
+export interface RecordPosition {
   readonly timestamp: number;
   readonly headers: readonly RecordHeader[];
   /** Undefined if the record does not come from a topic. */
@@ -26,9 +26,9 @@ export interface RowReader {
   /** Without a value only the key columns are set. Throws an Error if the bytes are invalid. */
   read(key: Key | null, value: Uint8Array | undefined, headers?: readonly RecordHeader[]): SqlValue[];
   /** Those of the record that was read last. */
-  readonly notes: RecordNotes;
+  readonly notes: RecordMetadata;
   /** Sets the columns for the timestamp, headers, partition and offset. */
-  complete(row: SqlValue[], place: RecordPlace): void;
+  complete(row: SqlValue[], position: RecordPosition): void;
   /** The index of the first key column. */
   readonly keysAt: number;
   /** The index of ROWTIME. */
@@ -38,7 +38,7 @@ export interface RowReader {
 
 export function rowReader(source: Source): RowReader {
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
-  const notes: RecordNotes = { operation: undefined, unchanged: [], misfits: new Set() };
+  const notes: RecordMetadata = { operation: undefined, unchanged: [], misfits: new Set() };
   const decodersFor = decodersByHeader(source, notes);
   const headersAt = columnsOf(source, "value").length;
   const timeAt = headersAt + headerColumns.length;
@@ -57,7 +57,7 @@ export function rowReader(source: Source): RowReader {
       const row = new Array<SqlValue>(width).fill(null);
       if (value !== undefined) decoders.value(bufferOf(value), row, 0, originOf("value", headers));
       if (key === null) return row;
-      decoders.key?.(bufferOf(innerKey(key)), row, keysAt, originOf("key", headers));
+      decoders.key?.(bufferOf(keyWithoutWindow(key)), row, keysAt, originOf("key", headers));
       if ("startMs" in key) {
         row[width - 2] = key.startMs;
         row[width - 1] = key.endMs;
@@ -82,7 +82,7 @@ interface Decoders {
 }
 
 /** Compiles the decoders once for each header `samsa.types`. */
-function decodersByHeader(source: Source, notes: RecordNotes): (headers: readonly RecordHeader[]) => Decoders {
+function decodersByHeader(source: Source, notes: RecordMetadata): (headers: readonly RecordHeader[]) => Decoders {
   const untyped = decodersOf(source, undefined, notes);
   const typed = new WeakMap<RecordTypes, Decoders>();
   const reader = new TypesHeaderReader();
@@ -97,7 +97,7 @@ function decodersByHeader(source: Source, notes: RecordNotes): (headers: readonl
   };
 }
 
-function decodersOf(source: Source, types: RecordTypes | undefined, notes: RecordNotes): Decoders {
+function decodersOf(source: Source, types: RecordTypes | undefined, notes: RecordMetadata): Decoders {
   const { keyFormat, valueFormat, envelope } = source;
   const [keys, values] = [columnsOf(source, "key"), columnsOf(source, "value")];
   if (envelope !== undefined)
@@ -121,7 +121,7 @@ function decodersOf(source: Source, types: RecordTypes | undefined, notes: Recor
 }
 
 /** Undefined for records without headers, as most are. */
-export function originOf(part: Part, headers: readonly RecordHeader[]): RecordOrigin | undefined {
+export function originOf(part: RecordPart, headers: readonly RecordHeader[]): RecordOrigin | undefined {
   return headers.length === 0 ? undefined : { part, header: (name) => lastHeader(headers, name) };
 }
 
@@ -167,6 +167,6 @@ export function prepareSchemas(source: Source, { key, value, headers }: Undecode
 }
 
 /** The key without its window. */
-export function innerKey(key: Key): Uint8Array {
+export function keyWithoutWindow(key: Key): Uint8Array {
   return "startMs" in key ? key.key : key;
 }

@@ -1,14 +1,15 @@
 /** Stateless steps, which work on one row at a time. */
+import { messageOf } from "@samsa/env";
 import { bytes, type ValueType } from "@samsa/streams";
 import { rowBytes } from "../formats/row-bytes.ts";
-import type { Computed, Explode, Filter, KeyPart, Project, Rekey } from "../plan/steps.ts";
+import type { Explode, Filter, KeyPart, PlannedExpression, Project, Rekey } from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { type Flow, type Key, type KeyShape, noRow, type StoredRows, type StreamFlow } from "./flow.ts";
-import { evaluated, type GraphContext, type ProcessingLog, reasonOf } from "./graph-context.ts";
+import { type Flow, type Key, type KeyShape, type StoredRows, type StreamFlow, tombstoneRow } from "./flow.ts";
+import { evaluateOrLog, type GraphContext, type ProcessingLog } from "./graph-context.ts";
 import { keyWriter } from "./key-writer.ts";
 
 export function filterRows({ condition }: Filter, flow: Flow, { log }: GraphContext): Flow {
-  const isKept = (row: Row): boolean => evaluated(condition, row, log) === true;
+  const isKept = (row: Row): boolean => evaluateOrLog(condition, row, log) === true;
   if (flow.kind === "stream") return { ...flow, stream: flow.stream.filter((row) => row !== null && isKept(row)) };
   const { rows } = flow;
   return {
@@ -19,11 +20,11 @@ export function filterRows({ condition }: Filter, flow: Flow, { log }: GraphCont
 }
 
 export function projectRows({ columns }: Project, flow: Flow, { log }: GraphContext): Flow {
-  const project = (row: Row): Row => columns.map((column) => evaluated(column, row, log));
+  const project = (row: Row): Row => columns.map((column) => evaluateOrLog(column, row, log));
   if (flow.kind === "stream")
     return {
       ...flow,
-      stream: flow.stream.mapValues((row) => (row === null ? noRow : project(row)), { value: rowBytes }),
+      stream: flow.stream.mapValues((row) => (row === null ? tombstoneRow : project(row)), { value: rowBytes }),
     };
   const { rows } = flow;
   return {
@@ -54,7 +55,7 @@ export function explodedRows({ calls }: Explode, row: Row, log: ProcessingLog): 
     try {
       return call.call(...(call.arguments.map(({ evaluate }) => evaluate(row)) as never[]));
     } catch (error) {
-      log({ doing: `taking ${call.text}`, reason: reasonOf(error) });
+      log({ doing: `evaluating ${call.text}`, reason: messageOf(error) });
       return [];
     }
   });
@@ -67,12 +68,17 @@ export function rekeyRows({ by }: Rekey, flow: StreamFlow, context: GraphContext
   return rekeyedBy(by, { format: context.keyFormat, columns }, flow, context.log);
 }
 
-export function rekeyedBy(by: readonly Computed[], key: KeyShape, flow: StreamFlow, log: ProcessingLog): StreamFlow {
+export function rekeyedBy(
+  by: readonly PlannedExpression[],
+  key: KeyShape,
+  flow: StreamFlow,
+  log: ProcessingLog,
+): StreamFlow {
   const doing = `partitioning by ${by.map(({ text }) => text).join(", ")}`;
   const write = by.length === 0 ? () => null : keyWriter(key, (reason) => log({ doing, reason }));
-  const partOf = (part: Computed & Partial<KeyPart>, row: Row, old: Key): SqlValue => {
-    if (row !== null) return evaluated(part, row, log);
-    return part.isOfKey ? evaluated(part, flow.rowOfKey(old), log) : null;
+  const partOf = (part: PlannedExpression & Partial<KeyPart>, row: Row, old: Key): SqlValue => {
+    if (row !== null) return evaluateOrLog(part, row, log);
+    return part.isOfKey ? evaluateOrLog(part, flow.rowOfKey(old), log) : null;
   };
   // The key is null for records without one, although the type does not say so.
   const newKey = (row: Row, old: Key): Key => write(by.map((part) => partOf(part, row, old))) as Key;

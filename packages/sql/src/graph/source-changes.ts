@@ -2,15 +2,16 @@
  * Turns the records of a source into rows and deletions, for all kinds of queries. Whatever cannot be read is reported
  * in the processing log.
  */
+import { messageOf } from "@samsa/env";
 import type { FormatColumn } from "../formats/row-format.ts";
 import type { Read } from "../plan/steps.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { Key } from "./flow.ts";
-import { type ProcessingLog, reasonOf } from "./graph-context.ts";
+import type { ProcessingLog } from "./graph-context.ts";
 import { keyWriter } from "./key-writer.ts";
-import { type RecordHeader, type RecordPlace, type RowReader, rowReader } from "./row-reader.ts";
-import { hasForeignKeys, keyShapeOf } from "./source-keys.ts";
+import { type RecordHeader, type RecordPosition, type RowReader, rowReader } from "./row-reader.ts";
+import { hasIrreproducibleKeys, keyShapeOf } from "./source-keys.ts";
 
 /** The transform `unwrap` marks a truncate record with this header. */
 const truncateHeader = "__samsa.truncate";
@@ -22,7 +23,7 @@ export interface SourceRecord {
   readonly headers: readonly RecordHeader[];
 }
 
-export type Change =
+export type RowChange =
   | {
       /** In the format of `keyShapeOf`. */
       readonly key: Key | null;
@@ -62,7 +63,8 @@ export class SourceChanges {
     this.#reader = rowReader(source);
     this.#columns = columnsOf(source, "value");
     this.#keyCount = columnsOf(source, "key").length;
-    if (hasForeignKeys(source)) this.#writeKey = this.#keyCount === 0 ? () => null : keyWriter(keyShapeOf(source));
+    if (hasIrreproducibleKeys(source))
+      this.#writeKey = this.#keyCount === 0 ? () => null : keyWriter(keyShapeOf(source));
   }
 
   /** The time of the record's row; negative if the record is skipped. */
@@ -78,7 +80,7 @@ export class SourceChanges {
       if (timeMs < 0) this.#log({ doing, reason: `${this.#time.text} is NULL or before 1970` });
       return timeMs;
     } catch (error) {
-      this.#log({ doing, reason: reasonOf(error) });
+      this.#log({ doing, reason: messageOf(error) });
       return -1;
     }
   }
@@ -89,9 +91,9 @@ export class SourceChanges {
    */
   changeOf(
     record: SourceRecord,
-    origin: Pick<RecordPlace, "partition" | "offset"> | undefined,
+    origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
     previous?: (key: Key) => Row | undefined,
-  ): Change | undefined {
+  ): RowChange | undefined {
     const { key, value, timestamp, headers } = record;
     if (value === null && this.#writeKey === undefined) return { key, row: null };
     try {
@@ -101,7 +103,7 @@ export class SourceChanges {
       this.#reportMisfits();
       return { key: this.#keyOf(key, row), row: value === null ? null : row };
     } catch (error) {
-      this.#report(reasonOf(error));
+      this.#report(messageOf(error));
       return undefined;
     }
   }
@@ -110,7 +112,7 @@ export class SourceChanges {
     { key: given, value, headers }: SourceRecord,
     row: SqlValue[],
     previous: ((key: Key) => Row | undefined) | undefined,
-  ): Change | undefined {
+  ): RowChange | undefined {
     const { kind, envelope } = this.#source;
     const { keysAt, notes } = this.#reader;
     const key = this.#keyOf(given, row);

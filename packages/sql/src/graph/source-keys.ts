@@ -13,20 +13,23 @@ import { keyBytes, undecodedBytes } from "./row-reader.ts";
  * Whether SQL cannot reproduce the bytes of the keys, and so their partitions: they depend on a schema id, or on a
  * connector. Such keys are converted to JSON when they are read.
  */
-export function hasForeignKeys(source: Source): boolean {
+export function hasIrreproducibleKeys(source: Source): boolean {
   return source.envelope !== undefined || (hasSchema(source.keyFormat.name) && columnsOf(source, "key").length > 0);
 }
 
 /** The keys of the source's rows inside a query. */
 export function keyShapeOf(source: Source): KeyShape {
-  return { format: hasForeignKeys(source) ? { name: "JSON" } : source.keyFormat, columns: columnsOf(source, "key") };
+  return {
+    format: hasIrreproducibleKeys(source) ? { name: "JSON" } : source.keyFormat,
+    columns: columnsOf(source, "key"),
+  };
 }
 
 export function sourceKeys(source: Source): ValueType<Key> {
   const { keyFormat: format, window } = source;
   const columns = columnsOf(source, "key");
   if (columns.length === 0 || format.name === "KAFKA") return keyBytes(window);
-  if (hasForeignKeys(source)) return keyBytes(window, undecodedBytes(format));
+  if (hasIrreproducibleKeys(source)) return keyBytes(window, undecodedBytes(format));
   const read = keyReader({ format, columns });
   const write = keyWriter({ format, columns });
   return keyBytes(window, {

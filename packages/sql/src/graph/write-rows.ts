@@ -1,18 +1,19 @@
 /** Writes the result of a query to its topic. */
+import { messageOf } from "@samsa/env";
 import { bytes } from "@samsa/streams";
 import { formatOf } from "../formats/format-of.ts";
-import type { Computed } from "../plan/steps.ts";
+import type { PlannedExpression } from "../plan/steps.ts";
 import type { Source } from "../sources/source.ts";
 import { columnsOf } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { Flow, Key, KeyShape } from "./flow.ts";
-import { type GraphContext, reasonOf } from "./graph-context.ts";
+import type { GraphContext } from "./graph-context.ts";
 import { keyReader, keyTranslation } from "./key-writer.ts";
-import { innerKey, keyBytes, type RecordHeader } from "./row-reader.ts";
+import { keyBytes, keyWithoutWindow, type RecordHeader } from "./row-reader.ts";
 
 interface WriteOptions {
   /** The column with the timestamp of the record; by default it is that of the row. */
-  readonly time: Computed | undefined;
+  readonly time: PlannedExpression | undefined;
   /** Added to each record. */
   readonly header: RecordHeader | undefined;
 }
@@ -34,8 +35,8 @@ export function writeRows(target: Source, flow: Flow, { time, header }: WriteOpt
     return typeof written === "string" ? Buffer.from(written) : written;
   };
   const read = time === undefined || keys.length === 0 ? () => [] : keyReader(flow.key);
-  const timeOf = ({ evaluate }: Computed, row: Row, key: Key | null): number =>
-    Number(evaluate(key === null ? row : [...row, ...read(innerKey(key))]));
+  const timeOf = ({ evaluate }: PlannedExpression, row: Row, key: Key | null): number =>
+    Number(evaluate(key === null ? row : [...row, ...read(keyWithoutWindow(key))]));
   const written = stream.process<Key | null, Uint8Array | null>(() => ({
     process({ key, value, timestamp, headers: given }, { forward }) {
       try {
@@ -47,7 +48,7 @@ export function writeRows(target: Source, flow: Flow, { time, header }: WriteOpt
         const headers = given.length === 0 ? own : [...given, ...own];
         forward({ key: newKey, value: valueBytes(value), timestamp: timeMs, headers });
       } catch (error) {
-        report(reasonOf(error));
+        report(messageOf(error));
       }
     },
   }));

@@ -1,9 +1,9 @@
 /** The types of columns and of CAST: parsing and printing. */
 import { printName } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
-import type { Name, Node, WithoutPlace } from "./tree.ts";
+import type { Name, Node, WithoutRange } from "./tree.ts";
 
-export type DataType = PlainType | DecimalType | ArrayType | MapType | StructType | OwnType;
+export type DataType = PlainType | DecimalType | ArrayType | MapType | StructType | CustomType;
 
 export interface PlainType extends Node {
   readonly type: PlainTypeName;
@@ -37,7 +37,7 @@ export interface StructTypeField extends Node {
 }
 
 /** A type defined by CREATE TYPE. */
-export interface OwnType extends Node {
+export interface CustomType extends Node {
   readonly type: "own";
   readonly name: Name;
 }
@@ -75,7 +75,7 @@ function skipLength(reader: TokenReader): void {
   if (reader.takeKind("number") === undefined) reader.expectWord("STRING");
 }
 
-function readTypeWithParts(reader: TokenReader): WithoutPlace<DataType> {
+function readTypeWithParts(reader: TokenReader): WithoutRange<DataType> {
   if (reader.takeWord("DECIMAL")) return readDecimal(reader);
   if (reader.takeWord("ARRAY")) return { type: "ARRAY", items: inAngles(reader, () => readDataType(reader)) };
   if (reader.takeWord("MAP")) return inAngles(reader, () => readMapType(reader));
@@ -85,7 +85,7 @@ function readTypeWithParts(reader: TokenReader): WithoutPlace<DataType> {
   return { type: "own", name: reader.readName("a type", typeWords) };
 }
 
-function readDecimal(reader: TokenReader): WithoutPlace<DecimalType> {
+function readDecimal(reader: TokenReader): WithoutRange<DecimalType> {
   return reader.inParentheses(() => {
     const precision = reader.takeKind("number") ?? reader.fail();
     reader.expectSymbol(",");
@@ -93,7 +93,7 @@ function readDecimal(reader: TokenReader): WithoutPlace<DecimalType> {
   });
 }
 
-function readMapType(reader: TokenReader): WithoutPlace<MapType> {
+function readMapType(reader: TokenReader): WithoutRange<MapType> {
   const keys = readDataType(reader);
   reader.expectSymbol(",");
   return { type: "MAP", keys, values: readDataType(reader) };

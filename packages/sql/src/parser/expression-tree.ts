@@ -7,7 +7,7 @@ export type Expression =
   | Column
   | Prefix
   | Infix
-  | Test
+  | Predicate
   | Field
   | Subscript
   | Call
@@ -43,7 +43,7 @@ export type PrefixOperator = "NOT" | "-" | "+";
 export type InfixOperator = "OR" | "AND" | "=" | "<>" | "<" | "<=" | ">" | ">=" | "||" | "+" | "-" | "*" | "/" | "%";
 
 /** `IS NULL`, `BETWEEN`, `LIKE` and `IN`. `IS NOT NULL` and `NOT IN` are a NOT around them. */
-export type Test = IsNull | IsDistinct | Between | Like | In;
+export type Predicate = IsNull | IsDistinct | Between | Like | In;
 
 export interface IsNull extends Node {
   readonly type: "is null";

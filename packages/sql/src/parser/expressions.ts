@@ -2,22 +2,22 @@
  * Parses expressions by operator precedence (a Pratt parser). One loop handles infix and postfix operators, so `a + 1
  * IS NULL AND b` groups correctly.
  */
-import type { Expression, InfixOperator, PrefixOperator, Test } from "./expression-tree.ts";
+import type { Expression, InfixOperator, Predicate, PrefixOperator } from "./expression-tree.ts";
 import { readOperand } from "./operands.ts";
-import { comparisonPower, infixPowers, prefixPowers } from "./operators.ts";
+import { comparisonPrecedence, infixPrecedences, prefixPrecedences } from "./operators.ts";
 import type { TokenReader } from "./token-reader.ts";
-import type { WithoutPlace } from "./tree.ts";
+import type { WithoutRange } from "./tree.ts";
 
 /** Operators that may follow a value, to suggest one for a misspelt word. */
 const operatorWords = ["AND", "OR", "NOT", "IS", "IN", "LIKE", "BETWEEN"];
 
 const infixBySign: ReadonlyMap<string, InfixOperator> = new Map<string, InfixOperator>([
-  ...Object.keys(infixPowers).map((operator) => [operator, operator as InfixOperator] as const),
+  ...Object.keys(infixPrecedences).map((operator) => [operator, operator as InfixOperator] as const),
   ["!=", "<>"],
 ]);
 
 const prefixBySign: ReadonlyMap<string, PrefixOperator> = new Map(
-  Object.keys(prefixPowers).map((operator) => [operator, operator as PrefixOperator]),
+  Object.keys(prefixPrecedences).map((operator) => [operator, operator as PrefixOperator]),
 );
 
 /** Parses an expression whose operators have at least the precedence `powerMin`. */
@@ -40,7 +40,7 @@ function readPrefixed(reader: TokenReader): Expression {
   const operator = kind === "word" || kind === "symbol" ? prefixBySign.get(value) : undefined;
   if (operator === undefined) return readOperand(reader);
   reader.advance();
-  const operand = readExpression(reader, prefixPowers[operator]);
+  const operand = readExpression(reader, prefixPrecedences[operator]);
   return { type: "prefix", operator, operand, at: reader.since(start) };
 }
 
@@ -52,12 +52,12 @@ function readContinuation(
   powerMin: number,
 ): Expression | undefined {
   const { kind, value } = reader.next;
-  reader.ask("an operator", operatorWords);
+  reader.expecting("an operator", operatorWords);
   if (kind !== "word" && kind !== "symbol") return undefined;
   const operator = infixBySign.get(value);
   if (operator !== undefined) return readInfix(reader, start, left, operator, powerMin);
   if (kind === "symbol") return readAccess(reader, start, left);
-  return powerMin <= comparisonPower ? readPredicate(reader, start, left) : undefined;
+  return powerMin <= comparisonPrecedence ? readPredicate(reader, start, left) : undefined;
 }
 
 function readInfix(
@@ -67,10 +67,10 @@ function readInfix(
   operator: InfixOperator,
   powerMin: number,
 ): Expression | undefined {
-  const power = infixPowers[operator];
-  if (power < powerMin) return undefined;
+  const precedence = infixPrecedences[operator];
+  if (precedence < powerMin) return undefined;
   reader.advance();
-  const right = readExpression(reader, power + 1);
+  const right = readExpression(reader, precedence + 1);
   return { type: "infix", operator, left, right, at: reader.since(start) };
 }
 
@@ -95,27 +95,27 @@ function readPredicate(reader: TokenReader, start: number, value: Expression): E
   if (first === "IS") reader.advance();
   const isNegated = reader.takeWord("NOT");
   const found = first === "IS" ? readIs(reader, value) : readTest(reader, value);
-  const test: Test = { ...found, at: reader.since(start) };
+  const test: Predicate = { ...found, at: reader.since(start) };
   return isNegated ? { type: "prefix", operator: "NOT", operand: test, at: test.at } : test;
 }
 
-function readTest(reader: TokenReader, value: Expression): WithoutPlace<Test> {
+function readTest(reader: TokenReader, value: Expression): WithoutRange<Predicate> {
   if (reader.takeWord("BETWEEN")) {
-    const low = readExpression(reader, comparisonPower + 1);
+    const low = readExpression(reader, comparisonPrecedence + 1);
     reader.expectWord("AND");
-    return { type: "between", value, low, high: readExpression(reader, comparisonPower + 1) };
+    return { type: "between", value, low, high: readExpression(reader, comparisonPrecedence + 1) };
   }
   if (reader.takeWord("IN")) {
     return { type: "in", value, list: reader.inParentheses(() => reader.list(() => readExpression(reader))) };
   }
   reader.expectWord("LIKE");
-  const pattern = readExpression(reader, comparisonPower + 1);
+  const pattern = readExpression(reader, comparisonPrecedence + 1);
   const escaped = reader.takeWord("ESCAPE") ? { escape: reader.takeKind("text") ?? reader.fail() } : {};
   return { type: "like", value, pattern, ...escaped };
 }
 
-function readIs(reader: TokenReader, value: Expression): WithoutPlace<Test> {
+function readIs(reader: TokenReader, value: Expression): WithoutRange<Predicate> {
   if (reader.takeWord("NULL")) return { type: "is null", value };
   reader.expectWord("DISTINCT", "FROM");
-  return { type: "is distinct", value, from: readExpression(reader, comparisonPower + 1) };
+  return { type: "is distinct", value, from: readExpression(reader, comparisonPrecedence + 1) };
 }

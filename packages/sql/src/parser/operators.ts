@@ -1,22 +1,22 @@
 /** Operator precedence. The parser and the printer share this table, so they agree on the parentheses. */
 import type { Expression, InfixOperator, PrefixOperator } from "./expression-tree.ts";
 
-const lambdaPower = 0;
+const lambdaPrecedence = 0;
 /** `=`, `<`, IS, IN, LIKE, BETWEEN: all operators that return a BOOLEAN for values. */
-export const comparisonPower = 4;
+export const comparisonPrecedence = 4;
 /** `->` and `[…]`. */
-export const accessPower = 9;
-const operandPower = 10;
+export const accessPrecedence = 9;
+const operandPrecedence = 10;
 
-export const infixPowers: Readonly<Record<InfixOperator, number>> = {
+export const infixPrecedences: Readonly<Record<InfixOperator, number>> = {
   OR: 1,
   AND: 2,
-  "=": comparisonPower,
-  "<>": comparisonPower,
-  "<": comparisonPower,
-  "<=": comparisonPower,
-  ">": comparisonPower,
-  ">=": comparisonPower,
+  "=": comparisonPrecedence,
+  "<>": comparisonPrecedence,
+  "<": comparisonPrecedence,
+  "<=": comparisonPrecedence,
+  ">": comparisonPrecedence,
+  ">=": comparisonPrecedence,
   "||": 5,
   "+": 6,
   "-": 6,
@@ -25,27 +25,27 @@ export const infixPowers: Readonly<Record<InfixOperator, number>> = {
   "%": 7,
 };
 
-export const prefixPowers: Readonly<Record<PrefixOperator, number>> = { NOT: 3, "-": 8, "+": 8 };
+export const prefixPrecedences: Readonly<Record<PrefixOperator, number>> = { NOT: 3, "-": 8, "+": 8 };
 
 /** The precedence of the outermost operator. */
-export function powerOf(expression: Expression): number {
+export function precedenceOf(expression: Expression): number {
   switch (expression.type) {
     case "lambda":
-      return lambdaPower;
+      return lambdaPrecedence;
     case "infix":
-      return infixPowers[expression.operator];
+      return infixPrecedences[expression.operator];
     case "prefix":
-      return prefixPowers[expression.operator];
+      return prefixPrecedences[expression.operator];
     case "is null":
     case "is distinct":
     case "between":
     case "like":
     case "in":
-      return comparisonPower;
+      return comparisonPrecedence;
     case "field":
     case "subscript":
-      return accessPower;
+      return accessPrecedence;
     default:
-      return operandPower;
+      return operandPrecedence;
   }
 }

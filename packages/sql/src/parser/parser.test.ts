@@ -21,7 +21,7 @@ function parseOne(text: string): Statement {
   return statement;
 }
 
-function withoutPlaces(tree: object): unknown {
+function withoutRanges(tree: object): unknown {
   return JSON.parse(JSON.stringify(tree, (key, value) => (key === "at" ? undefined : value)));
 }
 
@@ -40,7 +40,7 @@ test("a random syntax tree round-trips through printing and parsing", () => {
   const property = fc.property(anyStatement, (tree) => {
     const printed = printStatement(tree);
     const read = parseOne(printed);
-    assert.deepEqual(withoutPlaces(read), withoutPlaces(tree), printed);
+    assert.deepEqual(withoutRanges(read), withoutRanges(tree), printed);
     assert.equal(printStatement(read), printed);
   });
   fc.assert(property, { seed, numRuns: 2_000 });

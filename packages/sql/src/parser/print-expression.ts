@@ -1,14 +1,20 @@
 /** Prints expressions as SQL, with only the parentheses that are needed. */
 import { printDataType } from "./data-types.ts";
-import type { Case, Expression, Infix, Prefix, Test } from "./expression-tree.ts";
+import type { Case, Expression, Infix, Predicate, Prefix } from "./expression-tree.ts";
 import { printLiteral, printName, printText } from "./names.ts";
-import { accessPower, comparisonPower, infixPowers, powerOf, prefixPowers } from "./operators.ts";
+import {
+  accessPrecedence,
+  comparisonPrecedence,
+  infixPrecedences,
+  precedenceOf,
+  prefixPrecedences,
+} from "./operators.ts";
 import type { Name } from "./tree.ts";
 
 /** Adds parentheses if the precedence is below `powerMin`. */
 export function printExpression(expression: Expression, powerMin = 0): string {
   const text = printBare(expression);
-  return powerOf(expression) < powerMin ? `(${text})` : text;
+  return precedenceOf(expression) < powerMin ? `(${text})` : text;
 }
 
 function printBare(expression: Expression): string {
@@ -26,9 +32,9 @@ function printBare(expression: Expression): string {
     case "in":
       return printTest(expression, "");
     case "field":
-      return `${printExpression(expression.of, accessPower)}->${printName(expression.name)}`;
+      return `${printExpression(expression.of, accessPrecedence)}->${printName(expression.name)}`;
     case "subscript":
-      return `${printExpression(expression.of, accessPower)}[${printExpression(expression.index)}]`;
+      return `${printExpression(expression.of, accessPrecedence)}[${printExpression(expression.index)}]`;
     case "call":
       return `${printName(expression.name)}(${expression.arguments === "*" ? "*" : printExpressions(expression.arguments)})`;
     case "cast":
@@ -58,20 +64,20 @@ function printColumn(source: Name | undefined, name: Name): string {
 
 function printPrefix({ operator, operand }: Prefix): string {
   if (operator === "NOT" && isTest(operand)) return printTest(operand, "NOT ");
-  const text = printExpression(operand, prefixPowers[operator]);
+  const text = printExpression(operand, prefixPrecedences[operator]);
   if (operator === "NOT") return `NOT ${text}`;
   // Two minus signs would start a comment.
   return text.startsWith(operator) ? `${operator}(${text})` : `${operator}${text}`;
 }
 
 function printInfix({ operator, left, right }: Infix): string {
-  const power = infixPowers[operator];
-  return `${printExpression(left, power)} ${operator} ${printExpression(right, power + 1)}`;
+  const precedence = infixPrecedences[operator];
+  return `${printExpression(left, precedence)} ${operator} ${printExpression(right, precedence + 1)}`;
 }
 
 /** Prints a predicate with NOT in its standard position. */
-function printTest(test: Test, not: "NOT " | ""): string {
-  const value = printExpression(test.value, comparisonPower);
+function printTest(test: Predicate, not: "NOT " | ""): string {
+  const value = printExpression(test.value, comparisonPrecedence);
   switch (test.type) {
     case "is null":
       return `${value} IS ${not}NULL`;
@@ -88,12 +94,12 @@ function printTest(test: Test, not: "NOT " | ""): string {
   }
 }
 
-function isTest(expression: Expression): expression is Test {
+function isTest(expression: Expression): expression is Predicate {
   return ["is null", "is distinct", "between", "in", "like"].includes(expression.type);
 }
 
 function printCompared(value: Expression): string {
-  return printExpression(value, comparisonPower + 1);
+  return printExpression(value, comparisonPrecedence + 1);
 }
 
 function printCase({ subject, branches, otherwise }: Case): string {

@@ -9,10 +9,10 @@ import { printAssertSchema, printAssertTopic } from "./statements/assert-existen
 import { printAlterSource, printDropSource } from "./statements/change-source.ts";
 import { printCreateConnector, printDropConnector } from "./statements/connectors.ts";
 import { printCreateSource } from "./statements/create-source.ts";
+import { printCreateType, printDropType } from "./statements/custom-types.ts";
 import { printDescribe, printDescribeOther } from "./statements/describe.ts";
 import { printSpool } from "./statements/files.ts";
 import { printInsertSelect, printInsertValues } from "./statements/insert.ts";
-import { printCreateType, printDropType } from "./statements/own-types.ts";
 import { printPrintTopic } from "./statements/print-topic.ts";
 import { printControlQuery } from "./statements/running-queries.ts";
 import { printDefine, printSet } from "./statements/settings.ts";

@@ -4,7 +4,7 @@ import type { ColumnDefinition } from "./columns.ts";
 import type { DataType } from "./data-types.ts";
 import type { Expression, InfixOperator } from "./expression-tree.ts";
 import type { Join, Source } from "./joins.ts";
-import { infixPowers } from "./operators.ts";
+import { infixPrecedences } from "./operators.ts";
 import type { Order, Select, SelectItem } from "./select.ts";
 import type { Statement } from "./statement.ts";
 import type { Literal, Name, Property, TextLiteral } from "./tree.ts";
@@ -55,7 +55,7 @@ const { dataType } = fc.letrec<{ dataType: DataType }>((tie) => ({
   ),
 }));
 
-const infixOperator = fc.constantFrom(...(Object.keys(infixPowers) as InfixOperator[]));
+const infixOperator = fc.constantFrom(...(Object.keys(infixPrecedences) as InfixOperator[]));
 
 const { expression } = fc.letrec<{ expression: Expression }>((tie) => {
   const inner = tie("expression");

@@ -9,18 +9,18 @@ import { readAssertExistence } from "./statements/assert-existence.ts";
 import { readAlterSource, readDropSource } from "./statements/change-source.ts";
 import { readCreateConnector, readDropConnector } from "./statements/connectors.ts";
 import { readCreateSource } from "./statements/create-source.ts";
+import { readCreateType, readDropType } from "./statements/custom-types.ts";
 import { readDescribe } from "./statements/describe.ts";
 import { readRunScript, readSpool } from "./statements/files.ts";
 import { readInsert } from "./statements/insert.ts";
-import { readCreateType, readDropType } from "./statements/own-types.ts";
 import { readPrintTopic } from "./statements/print-topic.ts";
 import { readControlQuery } from "./statements/running-queries.ts";
 import { readDefine, readSet } from "./statements/settings.ts";
 import { readShow } from "./statements/show.ts";
 import { TokenReader } from "./token-reader.ts";
-import type { WithoutPlace } from "./tree.ts";
+import type { WithoutRange } from "./tree.ts";
 
-type StatementReader = (reader: TokenReader) => WithoutPlace<Statement>;
+type StatementReader = (reader: TokenReader) => WithoutRange<Statement>;
 
 /** The first word of each statement, and the parser of what follows it. */
 const readers: ReadonlyMap<string, StatementReader> = new Map<string, StatementReader>([
@@ -70,7 +70,7 @@ function isAtEnd(reader: TokenReader): boolean {
 
 function readStatement(reader: TokenReader): Statement {
   const { kind, value, start } = reader.next;
-  reader.ask("a statement", firstWords);
+  reader.expecting("a statement", firstWords);
   if (kind === "word" && value === "SELECT") return readSelect(reader);
   const read = kind === "word" ? readers.get(value) : undefined;
   if (read === undefined) return reader.fail();
@@ -78,29 +78,29 @@ function readStatement(reader: TokenReader): Statement {
   return { ...read(reader), at: reader.since(start) };
 }
 
-function readCreate(reader: TokenReader): WithoutPlace<Statement> {
+function readCreate(reader: TokenReader): WithoutRange<Statement> {
   if (reader.takeWord("TYPE")) return readCreateType(reader);
   const isConnector = reader.isWord("SOURCE") && reader.peek(1).value === "CONNECTOR";
   return isConnector || reader.isWord("SINK") ? readCreateConnector(reader) : readCreateSource(reader);
 }
 
-function readAlter(reader: TokenReader): WithoutPlace<Statement> {
+function readAlter(reader: TokenReader): WithoutRange<Statement> {
   return reader.takeWord("SYSTEM") ? readSet(reader, "system") : readAlterSource(reader);
 }
 
-function readDrop(reader: TokenReader): WithoutPlace<Statement> {
+function readDrop(reader: TokenReader): WithoutRange<Statement> {
   if (reader.takeWord("TYPE")) return readDropType(reader);
   return reader.takeWord("CONNECTOR") ? readDropConnector(reader) : readDropSource(reader);
 }
 
 /** `EXPLAIN statement` or `EXPLAIN id`. A single word is an id, since no statement has only one word. */
-function readExplain(reader: TokenReader): WithoutPlace<Explain> {
+function readExplain(reader: TokenReader): WithoutRange<Explain> {
   const { kind, value } = reader.next;
   const isAlone = reader.peek(1).kind === "end" || reader.symbolAhead(1) === ";";
   if (kind === "word" && firstWords.includes(value) && !isAlone) {
     return { type: "explain", what: reader.nested(() => readStatement(reader)) };
   }
-  reader.ask("a statement", firstWords);
+  reader.expecting("a statement", firstWords);
   const id = reader.readName("the id of a query");
   return { type: "explain", what: { type: "query id", id, at: id.at } };
 }

@@ -9,7 +9,7 @@ import { readExpression } from "./expressions.ts";
 import { type Join, printJoin, printSource, readJoins, readSource, type Source } from "./joins.ts";
 import { printName } from "./names.ts";
 import { isLambda } from "./operands.ts";
-import { accessPower, powerOf } from "./operators.ts";
+import { accessPrecedence, precedenceOf } from "./operators.ts";
 import { printExpression, printExpressions } from "./print-expression.ts";
 import type { TokenReader } from "./token-reader.ts";
 import type { Name, Node } from "./tree.ts";
@@ -106,7 +106,8 @@ function readItem(reader: TokenReader): SelectItem {
   }
   const value = readExpression(reader);
   if (reader.symbolAhead(0) === "->") {
-    if (powerOf(value) < accessPower) reader.refuse("only a column or a struct has fields, not a calculation");
+    if (precedenceOf(value) < accessPrecedence)
+      reader.refuse("only a column or a struct has fields, not a calculation");
     reader.advance();
     reader.expectSymbol("*");
     return { type: "all fields", of: value, at: reader.since(start) };
@@ -179,7 +180,7 @@ function printItem(item: SelectItem): string {
     case "all columns":
       return item.source === undefined ? "*" : `${printName(item.source)}.*`;
     case "all fields":
-      return `${printExpression(item.of, accessPower)}->*`;
+      return `${printExpression(item.of, accessPrecedence)}->*`;
     case "value":
       return `${printExpression(item.value)}${item.alias === undefined ? "" : ` AS ${printName(item.alias)}`}`;
   }

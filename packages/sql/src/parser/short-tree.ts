@@ -1,8 +1,8 @@
 /** A syntax tree in a few lines, for transcripts: without positions, and without empty or false properties. */
 
 /** Prints the type and the plain properties on one line, and below it a line for each property with child nodes. */
-export function shortTree(statement: object): string[] {
-  const properties = Object.entries(statement).filter(([key, value]) => key !== "type" && isTold(key, value));
+export function printCompactTree(statement: object): string[] {
+  const properties = Object.entries(statement).filter(([key, value]) => key !== "type" && isPrinted(key, value));
   const plain = properties.filter(([, value]) => !isObject(value) || "name" in value);
   const others = properties.filter(([, value]) => isObject(value) && !("name" in value));
   const type = "type" in statement ? String(statement.type) : "";
@@ -14,7 +14,7 @@ function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }
 
-function isTold(key: string, value: unknown): boolean {
+function isPrinted(key: string, value: unknown): boolean {
   return key !== "at" && value !== false && !(Array.isArray(value) && value.length === 0);
 }
 
@@ -27,7 +27,7 @@ function short(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(short).join(", ")}]`;
   if (!isObject(value)) return String(value);
   const { type, ...rest } = { type: undefined, ...value };
-  const parts = Object.entries(rest).filter(([key, part]) => isTold(key, part));
+  const parts = Object.entries(rest).filter(([key, part]) => isPrinted(key, part));
   const values = parts.map(([, part]) => short(part));
   if (type === "text") return JSON.stringify(values[0] ?? "");
   if (type === "boolean") return String(values.length > 0);

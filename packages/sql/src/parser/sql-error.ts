@@ -35,11 +35,11 @@ function excerpt(text: string, lineStart: number, offset: number): string {
   const start = Math.max(lineStart, offset - shownBefore);
   const end = Math.min(lineEnd === -1 ? text.length : lineEnd, offset + shownBehind);
   const omitted = start > lineStart ? "… " : "";
-  const shown = `${omitted}${printable(text.slice(start, end)).trimEnd()}`;
+  const shown = `${omitted}${replaceControlCharacters(text.slice(start, end)).trimEnd()}`;
   return `  ${shown}\n  ${" ".repeat(omitted.length + offset - start)}^`;
 }
 
 /** Replaces control characters: tabs would displace the caret, and others would move the terminal's cursor. */
-export function printable(text: string): string {
+export function replaceControlCharacters(text: string): string {
   return text.replaceAll(/\p{Cc}/gu, " ");
 }

@@ -5,10 +5,10 @@ import type { AssertSchema, AssertTopic } from "./statements/assert-existence.ts
 import type { AlterSource, DropSource } from "./statements/change-source.ts";
 import type { CreateConnector, DropConnector } from "./statements/connectors.ts";
 import type { CreateSource } from "./statements/create-source.ts";
+import type { CreateType, DropType } from "./statements/custom-types.ts";
 import type { Describe, DescribeOther } from "./statements/describe.ts";
 import type { RunScript, Spool } from "./statements/files.ts";
 import type { InsertSelect, InsertValues } from "./statements/insert.ts";
-import type { CreateType, DropType } from "./statements/own-types.ts";
 import type { PrintTopic } from "./statements/print-topic.ts";
 import type { ControlQuery } from "./statements/running-queries.ts";
 import type { DefineVariable, SetProperty, UndefineVariable, UnsetProperty } from "./statements/settings.ts";

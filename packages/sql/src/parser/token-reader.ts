@@ -6,8 +6,8 @@ import { readTokens, type Token } from "./lexer.ts";
 import { chainedOperatorsMax, depthMax } from "./limits.ts";
 import { reservedWords } from "./names.ts";
 import { nearestName } from "./nearest-name.ts";
-import { printable, SqlError } from "./sql-error.ts";
-import type { Name, Place } from "./tree.ts";
+import { replaceControlCharacters, SqlError } from "./sql-error.ts";
+import type { Name, TextRange } from "./tree.ts";
 
 /** Characters of an unexpected token that an error shows. */
 const shownTokenLengthMax = 40;
@@ -21,7 +21,7 @@ export class TokenReader {
   #depth = 0;
   #chainedOperators = 0;
   /** The alternatives that the parser has tried at this token. */
-  #asked: string[] = [];
+  #expected: string[] = [];
   /** Further valid words at this token, for suggestions only: they would make the list of expected ones too long. */
   #possible: (readonly string[])[] = [];
   /** The previous token if it was read as a name, but may be a misspelt one of these keywords. */
@@ -50,23 +50,23 @@ export class TokenReader {
   }
 
   /** The range from `start` to the end of the last token that was read. */
-  since(start: number): Place {
+  since(start: number): TextRange {
     return { start, end: this.#tokens[this.#position - 1]?.end ?? start };
   }
 
   /** Records an alternative: `what` for the list of expected ones, `words` for suggestions. */
-  ask(what: string, words: readonly string[] = []): void {
-    this.#asked.push(what);
+  expecting(what: string, words: readonly string[] = []): void {
+    this.#expected.push(what);
     this.#possible.push(words);
   }
 
   isWord(word: string): boolean {
-    this.#asked.push(word);
+    this.#expected.push(word);
     return this.next.kind === "word" && this.next.value === word;
   }
 
   isSymbol(symbol: string): boolean {
-    this.#asked.push(`'${symbol}'`);
+    this.#expected.push(`'${symbol}'`);
     return this.next.kind === "symbol" && this.next.value === symbol;
   }
 
@@ -84,7 +84,7 @@ export class TokenReader {
 
   /** Reads the next token if it is of that kind, and returns its value. */
   takeKind(kind: "number" | "text"): string | undefined {
-    this.#asked.push(kindNames[kind]);
+    this.#expected.push(kindNames[kind]);
     const { kind: found, value } = this.next;
     return found === kind && this.advance() ? value : undefined;
   }
@@ -99,7 +99,7 @@ export class TokenReader {
 
   /** Whether the next token is a name: quoted, or a word that is not reserved. */
   isName(what = "a name"): boolean {
-    this.#asked.push(what);
+    this.#expected.push(what);
     const { kind, value } = this.next;
     return kind === "quoted name" || (kind === "word" && !reservedWords.has(value));
   }
@@ -129,7 +129,7 @@ export class TokenReader {
   /** Reads the next token, whatever it is. */
   advance(): true {
     this.#position++;
-    this.#asked.length = 0;
+    this.#expected.length = 0;
     this.#possible.length = 0;
     this.#doubtful = undefined;
     return true;
@@ -170,8 +170,8 @@ export class TokenReader {
 
   /** Throws an SqlError: the next token is none of the expected alternatives. */
   fail(what?: string): never {
-    if (what !== undefined) this.#asked.push(what);
-    const expected = [...new Set(this.#asked)];
+    if (what !== undefined) this.#expected.push(what);
+    const expected = [...new Set(this.#expected)];
     const found = this.next;
     const meant = found.kind === "word" ? nearestName(found.value, [...expected, ...this.#possible.flat()]) : undefined;
     if (meant === undefined) this.#failBefore();
@@ -197,7 +197,7 @@ export class TokenReader {
 
   #shown({ kind, value, start, end }: Token): string {
     if (kind === "symbol") return `'${value}'`;
-    return printable(this.#text.slice(start, Math.min(end, start + shownTokenLengthMax)));
+    return replaceControlCharacters(this.#text.slice(start, Math.min(end, start + shownTokenLengthMax)));
   }
 }
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { printStatement } from "./print-statement.ts";
 import { parseStatements } from "./read-statements.ts";
-import { shortTree } from "./short-tree.ts";
+import { printCompactTree } from "./short-tree.ts";
 import { SqlError } from "./sql-error.ts";
 
 const directory = join(import.meta.dirname, "testdata");
@@ -41,7 +41,7 @@ function outcomeOf(text: string): string[] {
 
 function resultLines(text: string): string[] {
   try {
-    return parseStatements(text).flatMap((statement) => [printStatement(statement), ...shortTree(statement)]);
+    return parseStatements(text).flatMap((statement) => [printStatement(statement), ...printCompactTree(statement)]);
   } catch (error) {
     if (error instanceof SqlError) return [error.message];
     throw error;

@@ -1,13 +1,13 @@
 /** What all nodes of the syntax tree share: plain data, with its position in the text. */
 
 /** Half-open range of characters. 0 and 0 if the tree was not parsed from a text. */
-export interface Place {
+export interface TextRange {
   readonly start: number;
   readonly end: number;
 }
 
 export interface Node {
-  readonly at: Place;
+  readonly at: TextRange;
 }
 
 /** The name in upper case, unless it was quoted. */
@@ -44,4 +44,4 @@ export interface TextLiteral extends Node {
 }
 
 /** A node without its position. */
-export type WithoutPlace<Type> = Type extends Node ? Omit<Type, "at"> : never;
+export type WithoutRange<Type> = Type extends Node ? Omit<Type, "at"> : never;

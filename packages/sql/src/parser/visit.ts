@@ -2,7 +2,10 @@
 import type { Expression } from "./expression-tree.ts";
 
 /** Returns the expression with some parts replaced. `replace` is called for the outermost parts first. */
-export function replaced(expression: Expression, replace: (part: Expression) => Expression | undefined): Expression {
+export function replaceSubexpressions(
+  expression: Expression,
+  replace: (part: Expression) => Expression | undefined,
+): Expression {
   return replacedIn(expression, replace) as Expression;
 }
 
@@ -45,5 +48,5 @@ function isExpression(part: object): part is Expression {
 
 /** Calls `look` for each part, the outermost first. If it returns `false`, the children of that part are skipped. */
 export function visit(expression: Expression, look: (part: Expression) => boolean | undefined): void {
-  replaced(expression, (part) => (look(part) === false ? part : undefined));
+  replaceSubexpressions(expression, (part) => (look(part) === false ? part : undefined));
 }

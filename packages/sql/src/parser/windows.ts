@@ -1,6 +1,6 @@
 /** Durations, the windows of an aggregation, and the time limits of a join. */
 import type { TokenReader } from "./token-reader.ts";
-import type { Node, WithoutPlace } from "./tree.ts";
+import type { Node, WithoutRange } from "./tree.ts";
 
 /** `10 SECONDS`. */
 export interface Duration extends Node {
@@ -49,7 +49,7 @@ const unitsByWord: ReadonlyMap<string, TimeUnit> = new Map(
 export function readDuration(reader: TokenReader): Duration {
   const { start } = reader.next;
   const count = reader.takeKind("number") ?? reader.fail();
-  reader.ask("a unit of time", [...unitsByWord.keys()]);
+  reader.expecting("a unit of time", [...unitsByWord.keys()]);
   const unit = reader.next.kind === "word" ? unitsByWord.get(reader.next.value) : undefined;
   if (unit === undefined) reader.fail();
   reader.advance();
@@ -72,7 +72,7 @@ export function takeWindow(reader: TokenReader): Window | undefined {
   return { ...window, at: reader.since(start) };
 }
 
-function readWindow(reader: TokenReader): WithoutPlace<Window> {
+function readWindow(reader: TokenReader): WithoutRange<Window> {
   if (reader.takeWord("TUMBLING")) {
     return reader.inParentheses(() => ({ type: "TUMBLING", size: readSize(reader), ...takeLimits(reader) }));
   }
@@ -86,7 +86,7 @@ function readSize(reader: TokenReader): Duration {
   return readDuration(reader);
 }
 
-function readHopping(reader: TokenReader): WithoutPlace<HoppingWindow> {
+function readHopping(reader: TokenReader): WithoutRange<HoppingWindow> {
   const size = readSize(reader);
   reader.expectSymbol(",");
   reader.expectWord("ADVANCE", "BY");

@@ -1,7 +1,7 @@
 /** A canonical text for expressions: equal for those that mean the same, with column indexes instead of names. */
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
-import { replaced } from "../parser/visit.ts";
+import { replaceSubexpressions } from "../parser/visit.ts";
 import { findColumn, type Relation } from "./relation.ts";
 
 /** Names that are not columns stay, such as lambda parameters and units of time. */
@@ -15,7 +15,7 @@ export function columnText(index: number): string {
 
 /** `bound` are the parameters of enclosing lambdas. */
 function placed(expression: Expression, relation: Pick<Relation, "columns">, bound: ReadonlySet<string>): Expression {
-  return replaced(expression, (part) => {
+  return replaceSubexpressions(expression, (part) => {
     if (part.type === "lambda") {
       const inner = new Set([...bound, ...part.parameters.map(({ name }) => name)]);
       return { ...part, body: placed(part.body, relation, inner) };

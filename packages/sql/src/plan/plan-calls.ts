@@ -1,8 +1,8 @@
 /** Extracts the calls of aggregate and table functions from the expressions of a query. */
 import { resolveCall } from "../expressions/calls/compile-call.ts";
 import { compilerOf } from "../expressions/compile.ts";
-import type { Compiled } from "../expressions/compiled.ts";
-import type { Scope, Slot } from "../expressions/scope.ts";
+import type { CompiledExpression } from "../expressions/compiled.ts";
+import type { ColumnSlot, Scope } from "../expressions/scope.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
 import type { Call, Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
@@ -12,7 +12,7 @@ import { bigint, type SqlType, varchar } from "../values/sql-type.ts";
 import { expressionText } from "./expression-text.ts";
 import type { PlanContext } from "./plan-context.ts";
 import type { Relation } from "./relation.ts";
-import type { AggregateCall, Computed, TableCall } from "./steps.ts";
+import type { AggregateCall, PlannedExpression, TableCall } from "./steps.ts";
 
 /** The calls of that kind in the expressions, without duplicates, by their texts. */
 export function callsOf(
@@ -45,10 +45,10 @@ function refuseInner(call: Call, kind: SqlFunction["kind"], functions: PlanConte
 /** The columns that have the results, in the order of the calls. */
 export function slotsOf(
   texts: Iterable<string>,
-  types: readonly { readonly type: Slot["type"] }[],
+  types: readonly { readonly type: ColumnSlot["type"] }[],
   first: number,
-): Map<string, Slot> {
-  const slots = new Map<string, Slot>();
+): Map<string, ColumnSlot> {
+  const slots = new Map<string, ColumnSlot>();
   for (const [index, text] of [...texts].entries()) {
     const type = types[index]?.type;
     if (type !== undefined) slots.set(text, { index: first + index, type });
@@ -106,6 +106,6 @@ function created<Result>(call: Call, create: () => Result): Result {
 }
 
 /** The arguments are already converted, so even NULL has a type. */
-function withText({ type, evaluate }: Compiled, text: string): Computed {
+function withText({ type, evaluate }: CompiledExpression, text: string): PlannedExpression {
   return { text, type: type ?? varchar, evaluate };
 }

@@ -11,7 +11,7 @@ import { Refusal } from "../refusal.ts";
 import type { Source } from "../sources/source.ts";
 import type { StatementVersion } from "../sources/statement-version.ts";
 import type { SqlType } from "../values/sql-type.ts";
-import type { Computed } from "./steps.ts";
+import type { PlannedExpression } from "./steps.ts";
 
 export interface PlanContext {
   /** Throws a Refusal if there is no such stream or table. */
@@ -24,15 +24,20 @@ export interface PlanContext {
 }
 
 /** Compiles an expression. Throws a Refusal if it is invalid. */
-export function computed(expression: Expression, scope: Scope, context: PlanContext): Computed {
+export function planExpression(expression: Expression, scope: Scope, context: PlanContext): PlannedExpression {
   const { type, evaluate } = compile(expression, scope, context);
   const text = printExpression(expression);
   if (type === null) throw new Refusal(expression, `The type of ${text} is unknown. Use CAST(${text} AS …).`);
   return { text, type, evaluate };
 }
 
-export function condition(expression: Expression, scope: Scope, context: PlanContext, clause: string): Computed {
-  const result = computed(expression, scope, context);
+export function planCondition(
+  expression: Expression,
+  scope: Scope,
+  context: PlanContext,
+  clause: string,
+): PlannedExpression {
+  const result = planExpression(expression, scope, context);
   if (result.type.kind !== "BOOLEAN")
     throw new Refusal(expression, `${clause} needs a condition, but ${result.text} is not a BOOLEAN.`);
   return result;

@@ -1,6 +1,6 @@
 /** GROUP BY, its windows, and the aggregate functions of a query. */
 
-import type { Slot } from "../expressions/scope.ts";
+import type { ColumnSlot } from "../expressions/scope.ts";
 import type { Call, Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { Select } from "../parser/select.ts";
@@ -11,10 +11,10 @@ import { bigint } from "../values/sql-type.ts";
 import { defaultName } from "./default-name.ts";
 import { expressionText } from "./expression-text.ts";
 import { aggregateCall, slotsOf } from "./plan-calls.ts";
-import { computed, type PlanContext } from "./plan-context.ts";
+import { type PlanContext, planExpression } from "./plan-context.ts";
 import { windowColumns } from "./read-source.ts";
 import type { KeyColumn, Relation, RelationColumn } from "./relation.ts";
-import type { Stage } from "./stage.ts";
+import type { PlanStage } from "./stage.ts";
 import type { Aggregate, AggregateCall, GroupWindow } from "./steps.ts";
 
 /**
@@ -27,13 +27,13 @@ const defaultGraceMs = 86_400_000;
 const windowsOfRowMax = 100_000;
 
 export function planGroups(
-  stage: Stage,
+  stage: PlanStage,
   { groupBy, window, emit }: Pick<Select, "groupBy" | "window" | "emit">,
   calls: ReadonlyMap<string, Call>,
   context: PlanContext,
-): Stage {
+): PlanStage {
   const { relation, scope } = stage;
-  const by = groupBy.map((expression) => computed(expression, scope, context));
+  const by = groupBy.map((expression) => planExpression(expression, scope, context));
   const texts = groupBy.map((expression) => expressionText(expression, relation));
   const aggregates = [...calls.values()].map((call) => checkedCall(call, stage, context));
   const groupWindow = window === undefined ? {} : { window: windowOf(window, emit === "FINAL") };
@@ -64,7 +64,7 @@ export function planGroups(
     window: keyWindowOf(step.window),
   };
   const windowTexts = windowed.map(({ name }) => expressionText(columnNamed(name), named));
-  const known = new Map<string, Slot>([
+  const known = new Map<string, ColumnSlot>([
     ...slotsOf(texts, by, 0),
     ...slotsOf(calls.keys(), aggregates, by.length),
     ...slotsOf(windowTexts, windowed, by.length + aggregates.length),
@@ -94,7 +94,7 @@ function windowColumn(name: string, source: string): RelationColumn {
   return { source, name, type: bigint, isPseudo: true, isKey: false };
 }
 
-function checkedCall(call: Call, { relation, scope }: Stage, context: PlanContext): AggregateCall {
+function checkedCall(call: Call, { relation, scope }: PlanStage, context: PlanContext): AggregateCall {
   const result = aggregateCall(call, scope, context);
   if (relation.kind === "STREAM" || result.aggregator.subtract !== undefined) return result;
   throw new Refusal(

@@ -10,11 +10,11 @@ import { Refusal } from "../refusal.ts";
 import { milliseconds } from "../values/durations.ts";
 import { isSameType, typeText } from "../values/sql-type.ts";
 import { columnText, expressionText } from "./expression-text.ts";
-import { computed, type PlanContext } from "./plan-context.ts";
+import { type PlanContext, planExpression } from "./plan-context.ts";
 import { relationOf } from "./read-source.ts";
 import { columnIndex, type KeyColumn, type Relation, type RelationColumn } from "./relation.ts";
 import { rowTime } from "./row-time.ts";
-import { type Stage, scopeOf } from "./stage.ts";
+import { type PlanStage, scopeOf } from "./stage.ts";
 import type { Join, JoinKind, JoinSide } from "./steps.ts";
 
 const kinds: Readonly<Record<JoinClause["kind"], JoinKind>> = {
@@ -24,18 +24,18 @@ const kinds: Readonly<Record<JoinClause["kind"], JoinKind>> = {
   FULL: "outer",
 };
 
-export function planSources(from: SourceClause, joins: readonly JoinClause[], context: PlanContext): Stage {
+export function planSources(from: SourceClause, joins: readonly JoinClause[], context: PlanContext): PlanStage {
   return joins.reduce((stage, join) => planJoin(stage, join, context), planSource(from, context));
 }
 
-function planSource({ name, alias = name }: SourceClause, context: PlanContext): Stage {
+function planSource({ name, alias = name }: SourceClause, context: PlanContext): PlanStage {
   const source = context.source(name);
   const relation = relationOf(source, alias.name);
   const time = source.timestamp === undefined ? {} : { time: rowTime(source.timestamp, relation, context) };
   return { step: { type: "read", source, ...time }, relation, scope: scopeOf(relation) };
 }
 
-function planJoin(left: Stage, clause: JoinClause, context: PlanContext): Stage {
+function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): PlanStage {
   const { source, on } = clause;
   const right = planSource(source, context);
   refuseTwice(left.relation, source.alias ?? source.name);
@@ -112,12 +112,12 @@ function sideOf(
   return side;
 }
 
-function joinSide({ step, relation, scope }: Stage, on: Expression, context: PlanContext): JoinSide {
+function joinSide({ step, relation, scope }: PlanStage, on: Expression, context: PlanContext): JoinSide {
   const text = expressionText(on, relation);
   const [key, ...others] = relation.keys;
   const isKey = others.length === 0 && key !== undefined && textsOf(key).includes(text);
   const side = { step, width: relation.columns.length, isTable: relation.kind === "TABLE" };
-  const result = { ...side, on: computed(on, scope, context), isKey };
+  const result = { ...side, on: planExpression(on, scope, context), isKey };
   if (!isKey && relation.window !== undefined)
     throw new Refusal(on, "A source with windowed keys can only be joined by its key.");
   return result;
@@ -152,7 +152,7 @@ function checkKinds(
 
 /** Determines which columns have the value of the key. If none always has it, a column is appended for it. */
 function joinedKey(
-  [left, right]: readonly [Stage, Stage],
+  [left, right]: readonly [PlanStage, PlanStage],
   [leftOn, rightOn]: readonly [Expression, Expression],
   columns: readonly RelationColumn[],
   kind: JoinKind,

@@ -3,8 +3,8 @@ import type { Expression } from "../parser/expression-tree.ts";
 import type { Select } from "../parser/select.ts";
 import { Refusal } from "../refusal.ts";
 import type { PlanContext } from "./plan-context.ts";
-import { itemsOfResult, type PlannedQuery, planClauses, projected } from "./plan-select.ts";
-import type { Item } from "./select-items.ts";
+import { itemsOfResult, type PlannedQuery, planClauses, planProjection } from "./plan-select.ts";
+import type { ProjectionItem } from "./select-items.ts";
 
 export interface PlannedPull extends PlannedQuery {
   /** The number of result columns. The rows have further columns after these, for sorting. */
@@ -25,7 +25,7 @@ export function planPull(select: Select, context: PlanContext): PlannedPull {
   const stage = planClauses(select, context, undefined);
   const items = itemsOfResult(select, stage, context, undefined);
   const orders = orderBy.map(({ by }, index) => ({ name: `ORDER_${index}`, expression: ordered(by, items) }));
-  const plan = projected(select, stage, [...items, ...orders], context, undefined);
+  const plan = planProjection(select, stage, [...items, ...orders], context, undefined);
   return {
     ...plan,
     columns: plan.columns.slice(0, items.length),
@@ -40,7 +40,7 @@ export function limitOf({ limit }: Select): number | undefined {
 }
 
 /** A name refers to a result column before a source column, and a number to the result column at that position. */
-function ordered(by: Expression, items: readonly Item[]): Expression {
+function ordered(by: Expression, items: readonly ProjectionItem[]): Expression {
   if (by.type === "number") {
     const item = items[Number(by.digits) - 1];
     if (item === undefined)

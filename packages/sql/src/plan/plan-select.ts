@@ -11,13 +11,13 @@ import { type SqlType, varchar } from "../values/sql-type.ts";
 import { defaultName } from "./default-name.ts";
 import { columnText, expressionText } from "./expression-text.ts";
 import { callsOf, slotsOf, tableCall } from "./plan-calls.ts";
-import { computed, condition, type PlanContext } from "./plan-context.ts";
+import { type PlanContext, planCondition, planExpression } from "./plan-context.ts";
 import { planGroups } from "./plan-groups.ts";
 import { planSources } from "./plan-joins.ts";
-import { takenNames, windowColumns } from "./read-source.ts";
+import { pseudoColumnNames, windowColumns } from "./read-source.ts";
 import { findColumn, type KeyColumn, type Relation } from "./relation.ts";
-import { type Item, itemsOf } from "./select-items.ts";
-import { type Stage, scopeOf } from "./stage.ts";
+import { itemsOf, type ProjectionItem } from "./select-items.ts";
+import { type PlanStage, scopeOf } from "./stage.ts";
 import type { KeyPart, Project } from "./steps.ts";
 
 export interface ResultColumn {
@@ -25,7 +25,7 @@ export interface ResultColumn {
   readonly type: SqlType;
 }
 
-export interface ShownColumn extends ResultColumn {
+export interface OutputColumn extends ResultColumn {
   /**
    * The index among the key columns, followed by the start and the end of the window. Undefined if the column is not
    * part of the key.
@@ -39,24 +39,29 @@ export interface PlannedQuery {
   /** The columns of the record's key. Empty for queries that only return rows: these have all columns in the row. */
   readonly keys: readonly ResultColumn[];
   /** The columns of the row. */
-  readonly columns: readonly ShownColumn[];
+  readonly columns: readonly OutputColumn[];
   readonly window?: KeyWindow | undefined;
 }
 
 /** `into` is the stream or table that gets the result; undefined if the query only returns rows. */
 export function planSelect(select: Select, context: PlanContext, into: string | undefined): PlannedQuery {
   const stage = planClauses(select, context, into);
-  return projected(select, stage, itemsOfResult(select, stage, context, into), context, into);
+  return planProjection(select, stage, itemsOfResult(select, stage, context, into), context, into);
 }
 
-export function itemsOfResult(select: Select, stage: Stage, context: PlanContext, into: string | undefined): Item[] {
+export function itemsOfResult(
+  select: Select,
+  stage: PlanStage,
+  context: PlanContext,
+  into: string | undefined,
+): ProjectionItem[] {
   return itemsOf(select.items, stage, context, { showsWindows: into === undefined });
 }
 
-export function projected(
+export function planProjection(
   select: Select,
-  stage: Stage,
-  items: readonly Item[],
+  stage: PlanStage,
+  items: readonly ProjectionItem[],
   context: PlanContext,
   into: string | undefined,
 ): PlannedQuery {
@@ -64,9 +69,9 @@ export function projected(
   const values = items.filter((item) => !keys.includes(item));
   if (into !== undefined) refuseTakenNames(items);
   if (values.length === 0) throw new Refusal(select, `${into} needs at least one value column.`);
-  const columns = values.map(({ expression }) => computed(expression, stage.scope, context));
+  const columns = values.map(({ expression }) => planExpression(expression, stage.scope, context));
   const keyIndexes = into === undefined ? keyIndexesOf(stage.relation) : undefined;
-  const shown = ({ expression }: Item): Pick<ShownColumn, "keyIndex"> =>
+  const shown = ({ expression }: ProjectionItem): Pick<OutputColumn, "keyIndex"> =>
     keyIndexes === undefined ? {} : { keyIndex: keyIndexes.get(expressionText(expression, stage.relation)) };
   return {
     kind: stage.relation.kind,
@@ -82,14 +87,14 @@ function keyIndexesOf({ keys, columns, window }: Relation): ReadonlyMap<string, 
   const ofKeys = keys.flatMap(({ texts }, index) => texts.map((text) => [text, index] as const));
   const windows: readonly string[] = window === undefined ? [] : windowColumns;
   const ofWindows = columns.flatMap(({ name, isPseudo }, index) => {
-    const place = isPseudo ? windows.indexOf(name) : -1;
-    return place < 0 ? [] : [[columnText(index), keys.length + place] as const];
+    const position = isPseudo ? windows.indexOf(name) : -1;
+    return position < 0 ? [] : [[columnText(index), keys.length + position] as const];
   });
   return new Map([...ofWindows, ...ofKeys]);
 }
 
 /** `into` is as in `planSelect`. */
-export function planClauses(select: Select, context: PlanContext, into: string | undefined): Stage {
+export function planClauses(select: Select, context: PlanContext, into: string | undefined): PlanStage {
   const { from, joins, where, partitionBy, groupBy, having, items, emit, window } = select;
   let stage = planSources(from, joins, context);
   if (where !== undefined) stage = filtered(stage, where, context, "WHERE");
@@ -140,12 +145,16 @@ function refuseUnknownCalls(expressions: readonly Expression[], { functions }: P
     });
 }
 
-function filtered(stage: Stage, where: Expression, context: PlanContext, clause: string): Stage {
-  const step = { type: "filter", from: stage.step, condition: condition(where, stage.scope, context, clause) } as const;
+function filtered(stage: PlanStage, where: Expression, context: PlanContext, clause: string): PlanStage {
+  const step = {
+    type: "filter",
+    from: stage.step,
+    condition: planCondition(where, stage.scope, context, clause),
+  } as const;
   return { ...stage, step };
 }
 
-function exploded(stage: Stage, found: ReturnType<typeof callsOf>, context: PlanContext): Stage {
+function exploded(stage: PlanStage, found: ReturnType<typeof callsOf>, context: PlanContext): PlanStage {
   const { relation, scope } = stage;
   if (relation.kind === "TABLE") {
     const [call] = found.values();
@@ -160,11 +169,11 @@ function exploded(stage: Stage, found: ReturnType<typeof callsOf>, context: Plan
 }
 
 function rekeyed(
-  stage: Stage,
+  stage: PlanStage,
   partitionBy: readonly Expression[],
   groupBy: readonly Expression[],
   context: PlanContext,
-): Stage {
+): PlanStage {
   const { relation, scope, step } = stage;
   const [first, second] = partitionBy;
   if (first === undefined) return stage;
@@ -180,7 +189,7 @@ function rekeyed(
       relation: { ...relation, keys: [], isRekeyed: true },
     };
   const by = partitionBy.map((expression): KeyPart => {
-    return { ...computed(expression, scope, context), isOfKey: isOfKey(expression, relation) };
+    return { ...planExpression(expression, scope, context), isOfKey: isOfKey(expression, relation) };
   });
   const keys = partitionBy.map((expression, index): KeyColumn => {
     const type = by[index]?.type;
@@ -208,7 +217,12 @@ function isSameKey({ texts: [text] }: KeyColumn, other: KeyColumn | undefined): 
 }
 
 /** The result item for each column of the key. */
-function keyItems(items: readonly Item[], relation: Relation, into: string, select: Select): Item[] {
+function keyItems(
+  items: readonly ProjectionItem[],
+  relation: Relation,
+  into: string,
+  select: Select,
+): ProjectionItem[] {
   const texts = new Map(items.map((item) => [item, expressionText(item.expression, relation)]));
   return relation.keys.map((key) => {
     for (const text of key.texts) {
@@ -237,9 +251,9 @@ function named(text: string, key: KeyColumn, { columns }: Relation): string {
   return isShared ? `${column.source}.${column.name}` : column.name;
 }
 
-function refuseTakenNames(items: readonly Item[]): void {
+function refuseTakenNames(items: readonly ProjectionItem[]): void {
   for (const { name, expression } of items)
-    if (takenNames.has(name))
+    if (pseudoColumnNames.has(name))
       throw new Refusal(expression, `${name} is the name of a pseudo column. Add an alias with AS.`);
 }
 

@@ -15,7 +15,7 @@ const pseudoColumns: ReadonlyMap<string, SqlType> = new Map([
 export const windowColumns = ["WINDOWSTART", "WINDOWEND"] as const;
 
 /** Names that are reserved for pseudocolumns. */
-export const takenNames: ReadonlySet<string> = new Set([...pseudoColumns.keys(), ...windowColumns]);
+export const pseudoColumnNames: ReadonlySet<string> = new Set([...pseudoColumns.keys(), ...windowColumns]);
 
 /** The columns are laid out as in `Read`. */
 export function relationOf(source: Source, alias: string): Relation {

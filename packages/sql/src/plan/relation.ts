@@ -3,7 +3,7 @@
  * returns one for the next.
  */
 
-import type { Slot } from "../expressions/scope.ts";
+import type { ColumnSlot } from "../expressions/scope.ts";
 import type { Column, Expression } from "../parser/expression-tree.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { SourceKind } from "../parser/statements/create-source.ts";
@@ -48,32 +48,32 @@ export interface KeyColumn {
 }
 
 /** An index by name, because a query may name thousands of columns. */
-const placesByName = new WeakMap<readonly RelationColumn[], ReadonlyMap<string, readonly number[]>>();
+const indexesByName = new WeakMap<readonly RelationColumn[], ReadonlyMap<string, readonly number[]>>();
 
 /** The indexes of all columns with that name. */
-export function placesCalled(columns: readonly RelationColumn[], name: string): readonly number[] {
-  let places = placesByName.get(columns);
-  if (places === undefined) {
+export function columnIndexesNamed(columns: readonly RelationColumn[], name: string): readonly number[] {
+  let indexes = indexesByName.get(columns);
+  if (indexes === undefined) {
     const all = columns.map((_, index) => index);
-    places = Map.groupBy(all, (index) => columns[index]?.name ?? "");
-    placesByName.set(columns, places);
+    indexes = Map.groupBy(all, (index) => columns[index]?.name ?? "");
+    indexesByName.set(columns, indexes);
   }
-  return places.get(name) ?? [];
+  return indexes.get(name) ?? [];
 }
 
 /** The indexes of the columns that the name may refer to. */
-function placesOf({ columns }: Pick<Relation, "columns">, { source, name }: Column): readonly number[] {
-  const places = placesCalled(columns, name.name);
-  if (source === undefined) return places;
-  const called = sourceCalled(columns, source.name);
-  return places.filter((index) => called(columns[index]));
+function columnIndexesOf({ columns }: Pick<Relation, "columns">, { source, name }: Column): readonly number[] {
+  const indexes = columnIndexesNamed(columns, name.name);
+  if (source === undefined) return indexes;
+  const called = findRelationSource(columns, source.name);
+  return indexes.filter((index) => called(columns[index]));
 }
 
 /**
  * Returns whether a column belongs to the source with that name or alias. An alias takes precedence over an original
  * name.
  */
-export function sourceCalled(
+export function findRelationSource(
   columns: readonly RelationColumn[],
   name: string,
 ): (column: RelationColumn | undefined) => boolean {
@@ -83,7 +83,7 @@ export function sourceCalled(
 
 /** Returns undefined if there is no such column, or if the name is ambiguous. */
 export function findColumn(relation: Pick<Relation, "columns">, node: Column): number | undefined {
-  const [first, ...others] = placesOf(relation, node);
+  const [first, ...others] = columnIndexesOf(relation, node);
   return others.length === 0 ? first : undefined;
 }
 
@@ -91,14 +91,17 @@ export function findColumn(relation: Pick<Relation, "columns">, node: Column): n
 export function columnIndex({ columns }: Pick<Relation, "columns">, node: Column): number {
   const { source, name } = node;
   const written = source === undefined ? name.name : `${source.name}.${name.name}`;
-  const found = placesOf({ columns }, node);
+  const found = columnIndexesOf({ columns }, node);
   const [first, second] = found;
   if (first === undefined) {
     const sources = new Set(columns.map((column) => column.source));
-    if (source !== undefined && !columns.some(sourceCalled(columns, source.name)))
-      throw new Refusal(node, `${source.name} is not a stream or table of this query.${meant(source.name, sources)}`);
+    if (source !== undefined && !columns.some(findRelationSource(columns, source.name)))
+      throw new Refusal(
+        node,
+        `${source.name} is not a stream or table of this query.${didYouMean(source.name, sources)}`,
+      );
     const names = columns.map((column) => column.name);
-    throw new Refusal(node, `Column ${written} does not exist.${meant(name.name, names)}`);
+    throw new Refusal(node, `Column ${written} does not exist.${didYouMean(name.name, names)}`);
   }
   if (second !== undefined) {
     const all = found.map((index) => `${columns[index]?.source}.${written}`);
@@ -107,12 +110,12 @@ export function columnIndex({ columns }: Pick<Relation, "columns">, node: Column
   return first;
 }
 
-export function meant(written: string, names: Iterable<string>): string {
+export function didYouMean(written: string, names: Iterable<string>): string {
   const nearest = nearestName(written, names);
   return nearest === undefined ? "" : ` Did you mean ${nearest}?`;
 }
 
-export function slotOf(relation: Pick<Relation, "columns">, node: Column): Slot {
+export function slotOf(relation: Pick<Relation, "columns">, node: Column): ColumnSlot {
   const index = columnIndex(relation, node);
   const column = relation.columns[index];
   if (column === undefined) throw new Refusal(node, `Column ${node.name.name} does not exist.`);

@@ -5,10 +5,10 @@ import type { Node } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
 import type { TimestampColumn } from "../sources/source.ts";
 import { typeText } from "../values/sql-type.ts";
-import { computed, type PlanContext } from "./plan-context.ts";
+import { type PlanContext, planExpression } from "./plan-context.ts";
 import { type Relation, slotOf } from "./relation.ts";
 import { scopeOf } from "./stage.ts";
-import type { Computed } from "./steps.ts";
+import type { PlannedExpression } from "./steps.ts";
 
 const nowhere: Node = { at: { start: 0, end: 0 } };
 
@@ -18,14 +18,14 @@ export function rowTime(
   relation: Pick<Relation, "columns">,
   context: PlanContext,
   node: Node = nowhere,
-): Computed {
+): PlannedExpression {
   const { at } = node;
   const name: Expression = { type: "column", name: { name: column, at }, at };
   const { kind } = slotOf(relation, name).type;
   if (format !== undefined && kind !== "VARCHAR")
     throw new Refusal(node, `TIMESTAMP_FORMAT requires a VARCHAR column, but ${column} is ${kind}.`);
   const expression = kind === "VARCHAR" ? timeOfText(name, format) : name;
-  const result = computed(expression, scopeOf({ kind: "STREAM", keys: [], ...relation }), context);
+  const result = planExpression(expression, scopeOf({ kind: "STREAM", keys: [], ...relation }), context);
   if (result.type.kind === "BIGINT" || result.type.kind === "TIMESTAMP")
     // A row without a timestamp is skipped: Kafka Streams skips records with a negative one.
     return { ...result, evaluate: (row) => result.evaluate(row) ?? -1 };

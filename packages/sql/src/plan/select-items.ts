@@ -5,12 +5,12 @@ import type { Node } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
 import { defaultName } from "./default-name.ts";
 import { columnText } from "./expression-text.ts";
-import { computed, type PlanContext } from "./plan-context.ts";
+import { type PlanContext, planExpression } from "./plan-context.ts";
 import { windowColumns } from "./read-source.ts";
-import { columnIndex, placesCalled, type Relation, type RelationColumn, sourceCalled } from "./relation.ts";
-import type { Stage } from "./stage.ts";
+import { columnIndex, columnIndexesNamed, findRelationSource, type Relation, type RelationColumn } from "./relation.ts";
+import type { PlanStage } from "./stage.ts";
 
-export interface Item {
+export interface ProjectionItem {
   readonly name: string;
   readonly expression: Expression;
 }
@@ -25,10 +25,10 @@ interface Unnamed {
 /** With `showsWindows`, `*` includes the window columns, as in queries that only return rows. */
 export function itemsOf(
   items: readonly SelectItem[],
-  stage: Stage,
+  stage: PlanStage,
   context: PlanContext,
   { showsWindows }: { readonly showsWindows: boolean },
-): Item[] {
+): ProjectionItem[] {
   const unnamed = items.flatMap((item) => writtenOut(item, stage, context, showsWindows));
   const taken = new Set([
     ...stage.relation.columns.map(({ name }) => name),
@@ -56,7 +56,7 @@ function freeName(name: string, taken: ReadonlySet<string>): string {
   }
 }
 
-function refuseTwice(items: readonly Item[]): void {
+function refuseTwice(items: readonly ProjectionItem[]): void {
   const names = new Set<string>();
   for (const { name, expression } of items) {
     if (names.has(name))
@@ -65,7 +65,7 @@ function refuseTwice(items: readonly Item[]): void {
   }
 }
 
-function writtenOut(item: SelectItem, stage: Stage, context: PlanContext, showsWindows: boolean): Unnamed[] {
+function writtenOut(item: SelectItem, stage: PlanStage, context: PlanContext, showsWindows: boolean): Unnamed[] {
   switch (item.type) {
     case "value":
       return [
@@ -88,12 +88,12 @@ function shortName(expression: Expression, relation: Relation): string | undefin
   if (name === undefined || expression.type !== "column") return name;
   const column = relation.columns[columnIndex(relation, expression)];
   const isOfSource = (index: number): boolean => relation.columns[index]?.source !== "";
-  const isShared = placesCalled(relation.columns, name).filter(isOfSource).length > 1;
+  const isShared = columnIndexesNamed(relation.columns, name).filter(isOfSource).length > 1;
   return isShared && column !== undefined ? `${column.source}_${name}` : name;
 }
 
-function allFields(of: Expression, node: Node, { scope }: Stage, context: PlanContext): Unnamed[] {
-  const { type, text } = computed(of, scope, context);
+function allFields(of: Expression, node: Node, { scope }: PlanStage, context: PlanContext): Unnamed[] {
+  const { type, text } = planExpression(of, scope, context);
   if (type.kind !== "STRUCT") throw new Refusal(node, `${text} is not a STRUCT, so it has no fields.`);
   return type.fields.map(({ name }) => ({
     name,
@@ -106,7 +106,7 @@ function allColumns(item: AllColumns, relation: Relation, context: PlanContext, 
   const sources = new Set(columns.flatMap(({ source }) => (source === "" ? [] : [source])));
   const isJoin = sources.size > 1;
   const only = item.source?.name;
-  const isMeant = only === undefined ? undefined : sourceCalled(columns, only);
+  const isMeant = only === undefined ? undefined : findRelationSource(columns, only);
   if (isMeant !== undefined && !columns.some(isMeant))
     throw new Refusal(item, `${only} is not a stream or table of this query.`);
   const nameOf = ({ source, name }: RelationColumn): string => (isJoin && source !== "" ? `${source}_${name}` : name);

@@ -9,7 +9,7 @@ import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
 /** A compiled expression. */
-export interface Computed {
+export interface PlannedExpression {
   /** As SQL. */
   readonly text: string;
   readonly type: SqlType;
@@ -24,7 +24,7 @@ export interface Read {
   readonly type: "read";
   readonly source: Source;
   /** The timestamp of a row; by default that of the record. */
-  readonly time?: Computed;
+  readonly time?: PlannedExpression;
 }
 
 /** The columns of a row: those of the left side, those of the right side, and the key if `hasKeyColumn`. */
@@ -47,7 +47,7 @@ export interface JoinSide {
   /** The number of columns. */
   readonly width: number;
   readonly isTable: boolean;
-  readonly on: Computed;
+  readonly on: PlannedExpression;
   /** The records are already keyed by `on`. */
   readonly isKey: boolean;
 }
@@ -55,7 +55,7 @@ export interface JoinSide {
 export interface Filter {
   readonly type: "filter";
   readonly from: Step;
-  readonly condition: Computed;
+  readonly condition: PlannedExpression;
 }
 
 /** Turns a row into several: each has one more column for each of these calls. */
@@ -68,11 +68,11 @@ export interface Explode {
 export interface TableCall {
   readonly text: string;
   readonly type: SqlType;
-  readonly arguments: readonly Computed[];
+  readonly arguments: readonly PlannedExpression[];
   readonly call: ReturnType<TableFunction["create"]>;
 }
 
-export interface KeyPart extends Computed {
+export interface KeyPart extends PlannedExpression {
   /** Derives from the old key only, so it is also known for a record without a value. */
   readonly isOfKey: boolean;
 }
@@ -88,7 +88,7 @@ export interface Rekey {
 export interface Aggregate {
   readonly type: "aggregate";
   readonly from: Step;
-  readonly groupBy: readonly Computed[];
+  readonly groupBy: readonly PlannedExpression[];
   /** The records are already keyed by the GROUP BY values. */
   readonly isKey: boolean;
   readonly calls: readonly AggregateCall[];
@@ -100,7 +100,7 @@ export interface Aggregate {
 export interface AggregateCall {
   readonly text: string;
   readonly type: SqlType;
-  readonly arguments: readonly Computed[];
+  readonly arguments: readonly PlannedExpression[];
   readonly aggregator: Aggregator<SqlValue, SqlValue[]>;
 }
 
@@ -117,5 +117,5 @@ interface WindowTimes {
 export interface Project {
   readonly type: "project";
   readonly from: Step;
-  readonly columns: readonly Computed[];
+  readonly columns: readonly PlannedExpression[];
 }

@@ -69,7 +69,7 @@ export class Sql implements AsyncDisposable {
     const { signal = ending.signal, bigints = false } = this.#options;
     const until = AbortSignal.any([signal, ending.signal]);
     try {
-      const result = await this.#service.ask(statementsOf(pieces, values), this.#session(), until);
+      const result = await this.#service.runQuery(statementsOf(pieces, values), this.#session(), until);
       if (result.type === "lines") throw new TypeError("PRINT returns lines: use db.print");
       for await (const { columns } of result.rows) yield rowObject<Row>(result, columns, bigints);
       signal.throwIfAborted();

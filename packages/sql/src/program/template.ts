@@ -8,34 +8,34 @@ import { SqlError } from "../parser/sql-error.ts";
 import type { Statement } from "../parser/statement.ts";
 
 /** The types of values that become literals. An array is an ARRAY, or a list after IN. */
-export type Parameter = string | number | bigint | boolean | null | Uint8Array | Moment | readonly Parameter[];
+export type Parameter = string | number | bigint | boolean | null | Uint8Array | DateParameter | readonly Parameter[];
 
 /** A `Date`. */
-export interface Moment {
+export interface DateParameter {
   toISOString(): string;
 }
 
-export interface Written {
+export interface ParsedStatements {
   /** The text for error messages, with the values as $1, $2 and so on. */
   readonly text: string;
   readonly statements: readonly Statement[];
 }
 
 /** Throws an SqlError if the statements are invalid. */
-export function statementsOf(pieces: readonly string[], values: readonly Parameter[]): Written {
+export function statementsOf(pieces: readonly string[], values: readonly Parameter[]): ParsedStatements {
   const text = pieces.map((piece, index) => (index === 0 ? piece : `$${index}${piece}`)).join("");
   const tokens: Token[] = [];
   let at = 0;
   for (const [index, piece] of pieces.entries()) {
     if (index > 0) {
-      const place = { start: at, end: at + `$${index}`.length };
+      const range = { start: at, end: at + `$${index}`.length };
       const value = values[index - 1] ?? null;
       const isList = Array.isArray(value) && isBehindIn(tokens) && pieces[index]?.trimStart().startsWith(")");
-      const literals = isList ? listOf(value as readonly Parameter[], place) : literalOf(value, place);
+      const literals = isList ? listOf(value as readonly Parameter[], range) : literalOf(value, range);
       if (literals === undefined)
         throw new SqlError(text, at, `$${index} is ${describe(value)}, which cannot be converted to a SQL literal`);
       tokens.push(...literals);
-      at = place.end;
+      at = range.end;
     }
     tokens.push(...tokensOfPiece(piece, at, text));
     at += piece.length;
@@ -68,8 +68,8 @@ function isBehindIn(tokens: readonly Token[]): boolean {
 }
 
 /** Returns undefined if the type has no literal. */
-function literalOf(value: unknown, place: Place): Token[] | undefined {
-  const token = (kind: Token["kind"], written: string): Token => ({ kind, value: written, ...place });
+function literalOf(value: unknown, range: Place): Token[] | undefined {
+  const token = (kind: Token["kind"], written: string): Token => ({ kind, value: written, ...range });
   if (typeof value === "string") return [token("text", value)];
   if (value === null || typeof value === "boolean") return [token("word", String(value).toUpperCase())];
   if (typeof value === "number" || typeof value === "bigint") {
@@ -85,25 +85,25 @@ function literalOf(value: unknown, place: Place): Token[] | undefined {
     return [token("word", "TO_BYTES"), token("symbol", "("), ...texts, token("symbol", ")")];
   }
   if (Array.isArray(value)) {
-    const items = listOf(value, place);
+    const items = listOf(value, range);
     return items && [token("word", "ARRAY"), token("symbol", "["), ...items, token("symbol", "]")];
   }
   // A `Date`. Texts can be compared with TIMESTAMP columns.
   return isMoment(value) ? [token("text", value.toISOString())] : undefined;
 }
 
-function listOf(values: readonly unknown[], place: Place): Token[] | undefined {
+function listOf(values: readonly unknown[], range: Place): Token[] | undefined {
   const tokens: Token[] = [];
   for (const value of values) {
-    const literal = literalOf(value, place);
+    const literal = literalOf(value, range);
     if (literal === undefined) return undefined;
-    if (tokens.length > 0) tokens.push({ kind: "symbol", value: ",", ...place });
+    if (tokens.length > 0) tokens.push({ kind: "symbol", value: ",", ...range });
     tokens.push(...literal);
   }
   return tokens;
 }
 
-function isMoment(value: unknown): value is Moment {
+function isMoment(value: unknown): value is DateParameter {
   return (
     typeof value === "object" && value !== null && "toISOString" in value && typeof value.toISOString === "function"
   );

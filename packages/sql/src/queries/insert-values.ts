@@ -1,5 +1,6 @@
 /** INSERT INTO … VALUES: the record for the topic of a stream or table. */
 
+import { messageOf } from "@samsa/env";
 import { coerce } from "../expressions/coerce.ts";
 import { compile } from "../expressions/compile.ts";
 import { formatOf } from "../formats/format-of.ts";
@@ -8,7 +9,7 @@ import { printExpression } from "../parser/print-expression.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
 import type { Node } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { meant } from "../plan/relation.ts";
+import { didYouMean } from "../plan/relation.ts";
 import { scopeOf } from "../plan/stage.ts";
 import { Refusal } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
@@ -39,7 +40,7 @@ export function recordOf(insert: InsertValues, source: Source, context: PlanCont
   for (const [index, column] of columns.entries()) {
     const value = values[index];
     if (given.has(column.name)) throw new Refusal(names[index] ?? insert, `${column.name} is specified twice.`);
-    if (value !== undefined) given.set(column.name, valueFor(value, column, context));
+    if (value !== undefined) given.set(column.name, evaluateForColumn(value, column, context));
   }
   return recordOfValues(given, source, insert);
 }
@@ -50,11 +51,11 @@ function columnCalled(name: Named, source: Source, own: readonly SourceColumn[])
   const column = [timeColumn, ...own].find((each) => each.name === name.name);
   if (column !== undefined) return column;
   const names = own.map((each) => each.name);
-  throw new Refusal(name, `${source.name} has no column ${name.name}.${meant(name.name, names)}`);
+  throw new Refusal(name, `${source.name} has no column ${name.name}.${didYouMean(name.name, names)}`);
 }
 
 /** Evaluates an expression without columns, and converts it to the type of the column. */
-export function valueFor(expression: Expression, { type }: SourceColumn, context: PlanContext): SqlValue {
+export function evaluateForColumn(expression: Expression, { type }: SourceColumn, context: PlanContext): SqlValue {
   // As in JSON, BYTES are Base64.
   if (type.kind === "BYTES" && expression.type === "text") return Buffer.from(expression.value, "base64");
   const value = coerce(
@@ -65,7 +66,7 @@ export function valueFor(expression: Expression, { type }: SourceColumn, context
   try {
     return value.evaluate([]);
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     throw new Refusal(expression, `${printExpression(expression)} cannot be evaluated: ${reason}`);
   }
 }

@@ -4,16 +4,16 @@
  */
 import type { Kafka } from "@samsa/client";
 import { printJson } from "@samsa/values";
-import type { Part } from "../formats/format-of.ts";
-import { guessedDocument } from "../formats/registry/schema-documents.ts";
+import type { RecordPart } from "../formats/format-of.ts";
+import { detectDocument } from "../formats/registry/schema-documents.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { originOf } from "../graph/row-reader.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { PrintTopic } from "../parser/statements/print-topic.ts";
 import { Refusal } from "../refusal.ts";
-import { withoutControls } from "../values/readable-text.ts";
+import { escapeControlCharacters } from "../values/readable-text.ts";
 import { timestampText } from "../values/time-text.ts";
-import { GuessedFormat } from "./guessed-format.ts";
+import { DetectedFormat } from "./detected-format.ts";
 import { type TopicRecord, topicRecords } from "./topic-records.ts";
 
 export interface PrintOptions {
@@ -55,7 +55,7 @@ async function* printedLines(
   { kafka, registry, signal }: PrintOptions,
 ): AsyncGenerator<string, void, undefined> {
   if (limit === 0) return;
-  const formats = { key: new GuessedFormat("key"), value: new GuessedFormat("value") };
+  const formats = { key: new DetectedFormat("key"), value: new DetectedFormat("value") };
   const starts = new Map([[topic.value, isFromBeginning ? "earliest" : "latest"] as const]);
   const failures = { key: 0, value: 0 };
   let [shownNames, read, printed] = ["", 0, 0];
@@ -68,15 +68,15 @@ async function* printedLines(
         if (bytes === null) continue;
         const origin = originOf(part, record.headers?.headers ?? []);
         const document =
-          registry && failures[part] < failuresMax ? await guessedDocument(registry, bytes, origin) : undefined;
+          registry && failures[part] < failuresMax ? await detectDocument(registry, bytes, origin) : undefined;
         formats[part].see(bytes, document?.format);
         failures[part] = document === undefined ? failures[part] : 0;
         if (document !== undefined) decoded.set(bytes, printJson(document.plain));
         // Otherwise each record could wait for a registry that is unavailable, or request another id.
         else if (bytes[0] === 0 || bytes[0] === 1) failures[part]++;
       }
-    const textOf = (part: Part, bytes: Buffer | null): string =>
-      bytes === null ? "<null>" : withoutControls(decoded.get(bytes) ?? formats[part].read(bytes));
+    const textOf = (part: RecordPart, bytes: Buffer | null): string =>
+      bytes === null ? "<null>" : escapeControlCharacters(decoded.get(bytes) ?? formats[part].read(bytes));
     const names = `Key format: ${formats.key.name}\nValue format: ${formats.value.name}`;
     if (names !== shownNames) yield* names.split("\n");
     shownNames = names;
@@ -90,7 +90,7 @@ async function* printedLines(
 
 function lineOf(
   { key, value, timestamp, partition }: TopicRecord,
-  textOf: (part: Part, bytes: Buffer | null) => string,
+  textOf: (part: RecordPart, bytes: Buffer | null) => string,
 ): string {
   const time = timestampText(timestamp).replaceAll("-", "/").replace("T", " ");
   return `rowtime: ${time} Z, key: ${textOf("key", key)}, value: ${textOf("value", value)}, partition: ${partition}`;

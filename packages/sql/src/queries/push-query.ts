@@ -6,13 +6,13 @@ import type { Kafka } from "@samsa/client";
 import { Builder, bytes, test, type ValueType } from "@samsa/streams";
 import { sourcesOf } from "../catalogue/new-query.ts";
 import { buildGraph } from "../graph/build-graph.ts";
-import { names, type ProcessingLog } from "../graph/graph-context.ts";
+import { type ProcessingLog, processorNamer } from "../graph/graph-context.ts";
 import { keyReader } from "../graph/key-writer.ts";
-import { innerKey, prepareSchemas } from "../graph/row-reader.ts";
+import { keyWithoutWindow, prepareSchemas } from "../graph/row-reader.ts";
 import type { PlannedQuery } from "../plan/plan-select.ts";
 import type { ResultRow } from "../service/engine.ts";
 import type { Source } from "../sources/source.ts";
-import { type Starts, topicRecords } from "./topic-records.ts";
+import { type StartPositions, topicRecords } from "./topic-records.ts";
 
 export interface PushOptions {
   readonly kafka: Kafka;
@@ -23,7 +23,7 @@ export interface PushOptions {
 }
 
 /** A join needs all rows of a table, and so do the updates of a database's table that lack a large value. */
-function startsOf(sources: readonly Source[], from: PushOptions["from"]): Starts {
+function startsOf(sources: readonly Source[], from: PushOptions["from"]): StartPositions {
   return new Map(
     sources.map(({ topic, kind, envelope }) => {
       const needsAll = kind === "TABLE" && (sources.length > 1 || envelope !== undefined);
@@ -41,14 +41,20 @@ export async function* pushRows(
 ): AsyncGenerator<ResultRow, void, undefined> {
   if (limit === 0) return;
   const builder = new Builder();
-  const flow = buildGraph(step, { builder, keyFormat: { name: "JSON" }, from: () => from, log, nameOf: names() });
+  const flow = buildGraph(step, {
+    builder,
+    keyFormat: { name: "JSON" },
+    from: () => from,
+    log,
+    nameOf: processorNamer(),
+  });
   const results: ResultRow[] = [];
   const stream = flow.kind === "stream" ? flow.stream : flow.table.toStream();
   const keyOf = flow.kind === "table" ? keyReader(flow.key) : undefined;
   stream.forEach((row, key) => {
     if (row !== null) results.push({ columns: row });
     else if (keyOf !== undefined) {
-      const values = keyOf(innerKey(key));
+      const values = keyOf(keyWithoutWindow(key));
       if ("startMs" in key) values.push(key.startMs, key.endMs);
       const ofKey = columns.map(({ keyIndex }) => (keyIndex === undefined ? null : (values[keyIndex] ?? null)));
       results.push({ columns: ofKey, isDeletion: true });

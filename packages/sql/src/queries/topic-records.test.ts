@@ -7,8 +7,11 @@ import { topicRecords } from "./topic-records.ts";
 
 /** The records of the first fetch, by partition, and the end offsets that were returned before it. */
 function kafkaWith(partitions: readonly { readonly end: number; readonly fetched: number }[]): Kafka {
-  const offsets = (places: readonly { partition: number }[], which: string) =>
-    places.map((place) => ({ ...place, offset: which === "latest" ? partitions[place.partition]?.end : 0 }));
+  const offsets = (partitionsToList: readonly { partition: number }[], which: string) =>
+    partitionsToList.map((position) => ({
+      ...position,
+      offset: which === "latest" ? partitions[position.partition]?.end : 0,
+    }));
   const stateOf = ({ partition }: { partition: number }) => {
     const { fetched } = partitions[partition] ?? { fetched: 0 };
     let next = 0;

@@ -1,7 +1,7 @@
 /** Reads whole topics, with the records of all partitions merged by timestamp. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { PartitionState, RawRecord } from "@samsa/client/internals";
-import { Turns } from "./pull/in-turns.ts";
+import { TimeSlice } from "./pull/time-slices.ts";
 
 export interface TopicRecord extends RawRecord {
   readonly topic: string;
@@ -11,7 +11,7 @@ export interface TopicRecord extends RawRecord {
 }
 
 /** The start position in each topic. `last`: this many offsets before the end of each partition. */
-export type Starts = ReadonlyMap<string, "earliest" | "latest" | { readonly last: number }>;
+export type StartPositions = ReadonlyMap<string, "earliest" | "latest" | { readonly last: number }>;
 
 export interface ReadingOptions {
   /** Stops after the last record that exists now; otherwise waits for new ones. */
@@ -33,7 +33,7 @@ interface Partition {
 
 export async function* topicRecords(
   kafka: Kafka,
-  topics: Starts,
+  topics: StartPositions,
   { endsWithLast, signal }: ReadingOptions,
 ): AsyncGenerator<readonly TopicRecord[], void, undefined> {
   let wake = (): void => {};
@@ -58,12 +58,14 @@ export async function* topicRecords(
   const stop = (): void => wake();
   signal.addEventListener("abort", stop);
   try {
-    const partitions = (await placesOf(kafka, topics)).map(({ startOffset, endOffset, ...place }): Partition => {
-      return { state: reader.add({ ...place, offset: startOffset }), endOffset, head: undefined, isOver: false };
-    });
-    const turns = new Turns(kafka.cluster.world.clock);
+    const partitions = (await partitionRangesOf(kafka, topics)).map(
+      ({ startOffset, endOffset, ...position }): Partition => {
+        return { state: reader.add({ ...position, offset: startOffset }), endOffset, head: undefined, isOver: false };
+      },
+    );
+    const timeSlice = new TimeSlice(kafka.cluster.world.clock);
     while (!signal.aborted) {
-      if (turns.isOver) await turns.next();
+      if (timeSlice.isOver) await timeSlice.next();
       const arrival = Promise.withResolvers<void>();
       wake = arrival.resolve;
       if (failure !== undefined) throw failure.error;
@@ -118,14 +120,14 @@ function isAtEnd({ state, endOffset, head, isOver }: Partition): boolean {
   return head === undefined && (isOver || ((state.fetchOffset ?? 0) >= endOffset && !state.hasReady));
 }
 
-interface Place {
+interface PartitionRange {
   readonly topic: string;
   readonly partition: number;
   readonly startOffset: number;
   readonly endOffset: number;
 }
 
-async function placesOf(kafka: Kafka, topics: Starts): Promise<Place[]> {
+async function partitionRangesOf(kafka: Kafka, topics: StartPositions): Promise<PartitionRange[]> {
   const admin = kafka.admin();
   const found = await admin.topics.describe([...topics.keys()]);
   const all = found.flatMap((topic) => {

@@ -1,15 +1,15 @@
 /** ASSERT [NOT EXISTS] TOPIC: waits until the topic matches, or until the timeout. */
 import type { Kafka } from "@samsa/client";
-import type { World } from "@samsa/env";
+import { sleep, type World } from "@samsa/env";
 import type { AssertTopic } from "../parser/statements/assert-existence.ts";
 import { Refusal } from "../refusal.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { milliseconds } from "../values/durations.ts";
-import type { Asserted } from "./entities.ts";
+import type { AssertionResult } from "./entities.ts";
 
 /** ksqlDB's `ksql.assert.topic.default.timeout.ms`. */
 const defaultTimeoutMs = 1000;
-const askAgainMs = 100;
+const pollIntervalMs = 100;
 /** The properties that can be compared with those of a topic. */
 const comparable: ReadonlySet<string> = new Set(["PARTITIONS", "REPLICAS"]);
 
@@ -17,20 +17,20 @@ const comparable: ReadonlySet<string> = new Set(["PARTITIONS", "REPLICAS"]);
 export async function assertTopic(
   statement: AssertTopic,
   { kafka, world }: { readonly kafka: Kafka; readonly world: Pick<World, "clock"> },
-): Promise<Asserted> {
+): Promise<AssertionResult> {
   const { isNegated, topic, timeout } = statement;
-  const wanted = isNegated ? {} : wantedProperties(statement);
+  const expected = isNegated ? {} : expectedProperties(statement);
   const { clock } = world;
   const endMs = clock.monotonicMs() + (timeout === undefined ? defaultTimeoutMs : milliseconds(timeout));
   for (;;) {
-    const fault = await faultOf(topic.value, isNegated, wanted, kafka);
-    if (fault === undefined) return { "@type": "assert_topic", topicName: topic.value, exists: !isNegated };
-    if (clock.monotonicMs() >= endMs) throw new Error(fault);
-    await new Promise<void>((passed) => void clock.setTimer(askAgainMs, passed));
+    const mismatch = await mismatchOf(topic.value, isNegated, expected, kafka);
+    if (mismatch === undefined) return { "@type": "assert_topic", topicName: topic.value, exists: !isNegated };
+    if (clock.monotonicMs() >= endMs) throw new Error(mismatch);
+    await sleep(clock, pollIntervalMs);
   }
 }
 
-function wantedProperties({ properties }: AssertTopic): SourceProperties {
+function expectedProperties({ properties }: AssertTopic): SourceProperties {
   for (const property of properties)
     if (!comparable.has(property.name.name.toUpperCase()))
       throw new Refusal(property, "ASSERT TOPIC only supports PARTITIONS and REPLICAS.");
@@ -38,7 +38,7 @@ function wantedProperties({ properties }: AssertTopic): SourceProperties {
 }
 
 /** Returns the mismatch as a sentence; undefined if the topic matches. */
-async function faultOf(
+async function mismatchOf(
   name: string,
   isNegated: boolean,
   { partitions, replicas }: SourceProperties,

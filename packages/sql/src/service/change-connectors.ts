@@ -2,15 +2,15 @@
 import type { CreateConnector, DropConnector } from "../parser/statements/connectors.ts";
 import type { Literal, Property } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
-import { type AskConnect, ConnectApi, noConnector } from "./connect-api.ts";
+import { ConnectApi, missingConnectorMessage, type SendToConnect } from "./connect-api.ts";
 import type { CreatedConnector, DroppedConnector, Warning } from "./entities.ts";
 
 export async function createConnector(
   statement: CreateConnector,
-  ask: AskConnect | undefined,
+  send: SendToConnect | undefined,
 ): Promise<CreatedConnector | Warning> {
   const { name, isIfNotExists, properties } = statement;
-  const api = new ConnectApi(statement, ask);
+  const api = new ConnectApi(statement, send);
   if (isIfNotExists && (await api.names()).includes(name.name))
     return { "@type": "warning_entity", message: `The connector ${name.name} exists already.` };
   return { "@type": "connector_info", info: await api.create(name.name, configOf(properties)) };
@@ -18,13 +18,13 @@ export async function createConnector(
 
 export async function dropConnector(
   statement: DropConnector,
-  ask: AskConnect | undefined,
+  send: SendToConnect | undefined,
 ): Promise<DroppedConnector | Warning> {
   const { name, isIfExists } = statement;
-  const api = new ConnectApi(statement, ask);
+  const api = new ConnectApi(statement, send);
   const names = await api.names();
   if (!names.includes(name.name)) {
-    const message = noConnector(name.name, names);
+    const message = missingConnectorMessage(name.name, names);
     if (!isIfExists) throw new Refusal(name, message);
     return { "@type": "warning_entity", message };
   }

@@ -4,7 +4,7 @@ import { Refusal } from "../refusal.ts";
 import type { ConnectorInfo, ConnectorStateInfo } from "./entities.ts";
 
 /** Sends a request to a Connect worker. Rejects with an Error that has the worker's message. */
-export type AskConnect = (method: "GET" | "POST" | "DELETE", path: string, body?: unknown) => Promise<unknown>;
+export type SendToConnect = (method: "GET" | "POST" | "DELETE", path: string, body?: unknown) => Promise<unknown>;
 
 export interface ExpandedConnector {
   readonly info: ConnectorInfo;
@@ -12,40 +12,40 @@ export interface ExpandedConnector {
 }
 
 export class ConnectApi {
-  readonly #ask: AskConnect;
+  readonly #send: SendToConnect;
 
   /** Throws a Refusal if the server has no worker. */
-  constructor(statement: Node, ask: AskConnect | undefined) {
-    if (ask === undefined) throw new Refusal(statement, "This server has no Connect worker. Set ksql.connect.url.");
-    this.#ask = ask;
+  constructor(statement: Node, send: SendToConnect | undefined) {
+    if (send === undefined) throw new Refusal(statement, "This server has no Connect worker. Set ksql.connect.url.");
+    this.#send = send;
   }
 
   async names(): Promise<readonly string[]> {
-    return (await this.#ask("GET", "/connectors")) as readonly string[];
+    return (await this.#send("GET", "/connectors")) as readonly string[];
   }
 
   async all(): Promise<readonly ExpandedConnector[]> {
-    const all = await this.#ask("GET", "/connectors?expand=info&expand=status");
+    const all = await this.#send("GET", "/connectors?expand=info&expand=status");
     return Object.values(all as Readonly<Record<string, ExpandedConnector>>);
   }
 
   async plugins(): Promise<readonly { readonly class: string; readonly type: string; readonly version: string }[]> {
-    return (await this.#ask("GET", "/connector-plugins")) as Awaited<ReturnType<ConnectApi["plugins"]>>;
+    return (await this.#send("GET", "/connector-plugins")) as Awaited<ReturnType<ConnectApi["plugins"]>>;
   }
 
   async create(name: string, config: Readonly<Record<string, string>>): Promise<ConnectorInfo> {
-    return (await this.#ask("POST", "/connectors", { name, config })) as ConnectorInfo;
+    return (await this.#send("POST", "/connectors", { name, config })) as ConnectorInfo;
   }
 
   async delete(name: string): Promise<void> {
-    await this.#ask("DELETE", pathOf(name));
+    await this.#send("DELETE", pathOf(name));
   }
 
   async describe(name: string): Promise<ExpandedConnector & { readonly topics: readonly string[] }> {
     const [info, status, used] = await Promise.all([
-      this.#ask("GET", pathOf(name)) as Promise<ConnectorInfo>,
-      this.#ask("GET", `${pathOf(name)}/status`) as Promise<ConnectorStateInfo>,
-      this.#ask("GET", `${pathOf(name)}/topics`) as Promise<
+      this.#send("GET", pathOf(name)) as Promise<ConnectorInfo>,
+      this.#send("GET", `${pathOf(name)}/status`) as Promise<ConnectorStateInfo>,
+      this.#send("GET", `${pathOf(name)}/topics`) as Promise<
         Readonly<Record<string, { readonly topics: readonly string[] }>>
       >,
     ]);
@@ -58,7 +58,7 @@ function pathOf(name: string): string {
 }
 
 /** The error message for a missing connector. Names without quotes are in upper case, as everywhere in SQL. */
-export function noConnector(name: string, names: readonly string[]): string {
+export function missingConnectorMessage(name: string, names: readonly string[]): string {
   const meant = names.find((each) => each.toLowerCase() === name.toLowerCase());
   return `There is no connector ${name}.${meant === undefined ? "" : ` Quote the name to keep its lower case: \`${meant}\`.`}`;
 }

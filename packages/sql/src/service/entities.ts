@@ -27,7 +27,7 @@ export type EntityBody =
   | Connectors
   | ConnectorPlugins
   | ConnectorDescription
-  | Asserted
+  | AssertionResult
   | Warning;
 
 /** The result of CREATE, DROP, TERMINATE and all other statements that change something. */
@@ -107,15 +107,15 @@ export interface QueryInfo {
   readonly sinks: readonly string[];
   readonly sinkKafkaTopics: readonly string[];
   /** The state on this server. */
-  readonly state: ShownState;
+  readonly state: QueryDisplayState;
   /** The number of servers in each state. */
-  readonly statusCount?: Readonly<Partial<Record<ShownState, number>>>;
+  readonly statusCount?: Readonly<Partial<Record<QueryDisplayState, number>>>;
   readonly queryType: "PERSISTENT" | "PUSH";
   /** The reason of the state ERROR. ksqlDB has it only in `queryErrors` of EXPLAIN. */
   readonly reason?: string;
 }
 
-export type ShownState = "RUNNING" | "PAUSED" | "ERROR";
+export type QueryDisplayState = "RUNNING" | "PAUSED" | "ERROR";
 
 export interface Queries {
   readonly "@type": "queries";
@@ -145,7 +145,7 @@ export interface DescribedQuery {
   readonly topology: string;
   readonly executionPlan: string;
   readonly overriddenProperties: Readonly<Record<string, string>>;
-  readonly state: ShownState | null;
+  readonly state: QueryDisplayState | null;
   readonly queryType: "PERSISTENT" | "PUSH" | "PULL";
   /** The most recent errors. */
   readonly queryErrors?: readonly QueryError[];
@@ -274,7 +274,7 @@ export interface ConnectorDescription {
 }
 
 /** The result of ASSERT TOPIC and ASSERT SCHEMA. */
-export interface Asserted {
+export interface AssertionResult {
   readonly "@type": "assert_topic" | "assert_schema";
   readonly exists: boolean;
   readonly topicName?: string;

@@ -1,37 +1,38 @@
 /** Executes statements in order, and returns their results. */
+import { messageOf } from "@samsa/env";
 import {
   applyStatement,
   type CatalogueStatement,
   isCatalogueStatement,
   planContext,
 } from "../catalogue/apply-statement.ts";
-import { type Catalogue, sourceCalled } from "../catalogue/catalogue.ts";
-import { faultOfSetting, hasEffect } from "../catalogue/settings.ts";
+import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
+import { isSettingEffective, settingError } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import { printStatement } from "../parser/print-statement.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
-import type { RecordProducer } from "../people/rows-of-person.ts";
-import type { StateInUse } from "../people/visible-state.ts";
 import { recordOf } from "../queries/insert-values.ts";
-import { inText, Refusal } from "../refusal.ts";
-import { readyToWrite } from "../sources/ready-to-write.ts";
+import { Refusal, withSqlErrors } from "../refusal.ts";
+import { fetchWriterSchemas } from "../sources/ready-to-write.ts";
+import type { RecordProducer } from "../users/user-producer.ts";
+import type { StatementState } from "../users/visible-state.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
 import type { CurrentStatus, Entity, EntityBody } from "./entities.ts";
 import { introspect, isIntrospection } from "./introspection/introspect.ts";
 import type { IntrospectionContext } from "./introspection/introspection-context.ts";
 import { assertSchema } from "./schemas/assert-schema.ts";
-import type { Done } from "./service-state.ts";
-import type { ShownQueries } from "./shown-queries.ts";
+import type { ExecutedStatement } from "./service-state.ts";
 import { StatementFailed } from "./statement-failed.ts";
+import type { TransientQueries } from "./transient-queries.ts";
 import { warningsOf } from "./warnings.ts";
 
 export interface StatementContext extends IntrospectionContext {
   readonly producer: RecordProducer;
-  readonly state: StateInUse;
-  readonly shown: ShownQueries;
+  readonly state: StatementState;
+  readonly shown: TransientQueries;
   /** The text that the statements were parsed from. */
   readonly written: string;
   /** The results so far. */
@@ -39,7 +40,7 @@ export interface StatementContext extends IntrospectionContext {
 }
 
 /** Throws a Refusal for the first invalid statement, before any is executed. */
-export function checkAll(
+export function validateStatements(
   statements: readonly Statement[],
   { state, session: { properties }, functions, shown }: StatementContext,
 ): void {
@@ -51,8 +52,8 @@ export function checkAll(
       ({ catalogue } = applyStatement(statement, catalogue, state.applyOptions(session)));
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
     else if (statement.type === "set") {
-      const fault = faultOfSetting(statement.name.value, statement.value.value);
-      if (fault !== undefined) throw new Refusal(statement, fault);
+      const invalidReason = settingError(statement.name.value, statement.value.value);
+      if (invalidReason !== undefined) throw new Refusal(statement, invalidReason);
       session.set(statement.name.value, statement.value.value);
     } else if (statement.type === "select" || statement.type === "print topic")
       throw new Refusal(statement, "SELECT and PRINT are queries; send them to /query or /query-stream.");
@@ -61,7 +62,7 @@ export function checkAll(
 
 function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: FunctionRegistry): void {
   try {
-    recordOf(statement, sourceCalled(statement.into, catalogue), planContext(catalogue, functions));
+    recordOf(statement, findSource(statement.into, catalogue), planContext(catalogue, functions));
   } catch (error) {
     // The values are right, and only their schema is missing yet.
     if (!(error instanceof SchemaNotReady)) throw error;
@@ -77,10 +78,10 @@ export async function executeStatement(statement: Statement, context: StatementC
   } catch (error) {
     // With a position, if it has one.
     if (error instanceof Refusal)
-      inText(context.written, () => {
+      withSqlErrors(context.written, () => {
         throw error;
       });
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     throw new StatementFailed(reason, statementText, context.entities, { cause: error });
   }
 }
@@ -120,9 +121,9 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     case "assert schema":
       return assertSchema(statement, { ...context, ...state.applyOptions(session.properties).formats });
     case "create connector":
-      return createConnector(statement, context.askConnect);
+      return createConnector(statement, context.sendToConnect);
     case "drop connector":
-      return dropConnector(statement, context.askConnect);
+      return dropConnector(statement, context.sendToConnect);
     default:
       throw new Refusal(statement, `${printStatement(statement)} is not supported yet.`);
   }
@@ -130,12 +131,12 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
 
 function settingText(name: string, value: string): string {
   const text = `${name} is ${value} now.`;
-  return hasEffect(name) ? text : `${text} It has no effect here.`;
+  return isSettingEffective(name) ? text : `${text} It has no effect here.`;
 }
 
 async function insertValues(statement: InsertValues, { producer, state, functions }: StatementContext): Promise<Body> {
-  const source = sourceCalled(statement.into, state.catalogue);
-  await readyToWrite(source);
+  const source = findSource(statement.into, state.catalogue);
+  await fetchWriterSchemas(source);
   const { key, value, timestamp, misfits } = recordOf(statement, source, planContext(state.catalogue, functions));
   await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
   return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), misfits };
@@ -150,7 +151,7 @@ function succeeded(commandId: string, message: string): CurrentStatus {
   };
 }
 
-function statusOf(statement: CatalogueStatement, { message, queryId, number }: Done): CurrentStatus {
+function statusOf(statement: CatalogueStatement, { message, queryId, number }: ExecutedStatement): CurrentStatus {
   return {
     "@type": "currentStatus",
     commandId: commandIdOf(statement),

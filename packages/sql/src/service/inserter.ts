@@ -1,15 +1,15 @@
 /** Inserts many rows into one stream or table, as objects with its column names. */
-import { sourceCalled } from "../catalogue/catalogue.ts";
+import { findSource } from "../catalogue/catalogue.ts";
 import { readExactJson } from "../formats/json-digits.ts";
 import { valueReader } from "../formats/json-readers.ts";
 import type { ProcessingLog } from "../graph/graph-context.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { Node } from "../parser/tree.ts";
-import type { RecordProducer } from "../people/rows-of-person.ts";
-import type { StateInUse } from "../people/visible-state.ts";
 import { checkWritable, recordOfValues, timeColumn } from "../queries/insert-values.ts";
-import { readyToWrite } from "../sources/ready-to-write.ts";
+import { fetchWriterSchemas } from "../sources/ready-to-write.ts";
 import type { Source } from "../sources/source.ts";
+import type { RecordProducer } from "../users/user-producer.ts";
+import type { StatementState } from "../users/visible-state.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { Inserter } from "./engine.ts";
 
@@ -22,17 +22,17 @@ export function inserterOf(
     state,
     producer,
     log,
-  }: { readonly state: StateInUse; readonly producer: RecordProducer; readonly log: ProcessingLog },
+  }: { readonly state: StatementState; readonly producer: RecordProducer; readonly log: ProcessingLog },
 ): Inserter {
   const { sources } = state.catalogue;
   const name = sources.has(target) ? target : target.toUpperCase();
-  const source = sourceCalled({ name, ...nowhere }, state.catalogue);
+  const source = findSource({ name, ...nowhere }, state.catalogue);
   checkWritable(source, nowhere);
   const valuesOf = rowReader(source);
   let readying: Promise<void> | undefined;
   return {
     async insert(row) {
-      readying ??= readyToWrite(source);
+      readying ??= fetchWriterSchemas(source);
       await readying;
       const { key, value, timestamp, misfits } = recordOfValues(valuesOf(row), source, nowhere);
       for (const reason of misfits) log({ doing: `writing a row to ${source.topic}`, reason });

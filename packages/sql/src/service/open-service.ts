@@ -2,7 +2,7 @@
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerOf } from "@samsa/client/internals";
 import { createRealWorld } from "@samsa/env";
-import { functionsWith } from "../expressions/calls/registry.ts";
+import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
 import type { SqlOptions } from "./options.ts";
 import { ServiceState } from "./service-state.ts";
@@ -10,14 +10,15 @@ import { SqlService } from "./sql-service.ts";
 
 /** Resolves when all statements of the service are replayed, and its queries are starting. */
 export async function openService(options: SqlOptions): Promise<SqlService> {
-  const { serviceId = "default_", stateDirectory = "samsa-sql", functions: own = [], ...others } = options;
-  const { endpoint, askServer, askConnect, readRules, registry: registryOptions, ...given } = others;
+  const { serviceId = "default_", stateDirectory = "samsa-sql", functions: userDefined = [], ...others } = options;
+  const { askServer, askConnect, forwardQuery = askServer, sendToConnect = askConnect, ...rest } = others;
+  const { endpoint, readRules, registry: registryOptions, ...given } = rest;
   const logger = loggerOf(given);
   const world = given.world ?? createRealWorld({ logger });
   // Otherwise a deleted topic would be created again with default settings, even that of the statements.
   const kafkaOptions: KafkaOptions = { allowAutoTopicCreation: false, ...given, world, logger };
   const kafka = new Kafka({ clientId: `samsa-sql-${serviceId}`, ...kafkaOptions });
-  const functions = functionsWith(world, own);
+  const functions = createFunctionRegistry(world, userDefined);
   try {
     const { clusterId } = await kafka.admin().cluster.describe();
     const registry = new RemoteRegistry(registryOptions, { world, logger });
@@ -49,8 +50,8 @@ export async function openService(options: SqlOptions): Promise<SqlService> {
       state,
       serviceId,
       clusterId: clusterId ?? "",
-      askServer,
-      askConnect,
+      forwardQuery,
+      sendToConnect,
     });
   } catch (error) {
     await kafka.close().catch(() => {});

@@ -3,13 +3,13 @@
  * is written to the log first.
  */
 import type { Kafka } from "@samsa/client";
-import type { Logger } from "@samsa/env";
+import { errorOf, type Logger } from "@samsa/env";
 import {
-  type Applied,
   type ApplyOptions,
   applyStatement,
   type CatalogueStatement,
   isCatalogueStatement,
+  type StatementOutcome,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
 import { defaultFormats } from "../catalogue/settings.ts";
@@ -17,11 +17,11 @@ import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { printStatement } from "../parser/print-statement.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import { signedBy } from "../people/authorship.ts";
-import type { Person } from "../people/person.ts";
-import { EndedQueries } from "../queries/running/ended-queries.ts";
-import { RightsWatch } from "../queries/running/rights-watch.ts";
+import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
+import { QueryCleanup } from "../queries/running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../queries/running/running-query.ts";
+import { withAuthor } from "../users/authorship.ts";
+import type { AuthenticatedUser } from "../users/user.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { kafkaStatementTopic } from "./log/statement-topic.ts";
 import { prepareStatement } from "./prepare-statement.ts";
@@ -36,7 +36,7 @@ export interface ServiceStateOptions {
   readonly environment: QueryEnvironment;
 }
 
-export interface Done extends Applied {
+export interface ExecutedStatement extends StatementOutcome {
   /** The statement's offset in the log; -1 if there was nothing to do. */
   readonly number: number;
 }
@@ -46,11 +46,11 @@ const endingMsMax = 10_000;
 
 export class ServiceState {
   readonly #options: ServiceStateOptions;
-  readonly #log: StatementLog<Applied | Error>;
+  readonly #log: StatementLog<StatementOutcome | Error>;
   readonly #running = new Map<string, RunningQuery>();
   readonly #endings = new Set<Promise<void>>();
-  readonly #ended: EndedQueries;
-  readonly #rights: RightsWatch | undefined;
+  readonly #ended: QueryCleanup;
+  readonly #permissionWatcher: PermissionWatcher | undefined;
   /** Queries that ended before this server started. */
   readonly #endedBefore = new Set<string>();
   #catalogue: Catalogue = emptyCatalogue;
@@ -67,10 +67,16 @@ export class ServiceState {
       random: world.random,
       replay: (statement, number) => this.#replay(statement, number),
     });
-    this.#ended = new EndedQueries({ ...environment, ...world, kafka, logger });
+    this.#ended = new QueryCleanup({ ...environment, ...world, kafka, logger });
     const { readRules } = environment;
     if (readRules !== undefined)
-      this.#rights = new RightsWatch({ kafka, logger, readRules, clock: world.clock, queries: this.#running });
+      this.#permissionWatcher = new PermissionWatcher({
+        kafka,
+        logger,
+        readRules,
+        clock: world.clock,
+        queries: this.#running,
+      });
   }
 
   /** A client with the credentials of the server. */
@@ -106,12 +112,16 @@ export class ServiceState {
   }
 
   /**
-   * `person` is the authenticated user, if any. Rejects with a Refusal if the statement is invalid, and with an Error
+   * `user` is the authenticated user, if any. Rejects with a Refusal if the statement is invalid, and with an Error
    * if the cluster refuses it.
    */
-  async change(statement: CatalogueStatement, properties: ReadonlyMap<string, string>, person?: Person): Promise<Done> {
+  async change(
+    statement: CatalogueStatement,
+    properties: ReadonlyMap<string, string>,
+    user?: AuthenticatedUser,
+  ): Promise<ExecutedStatement> {
     const { kafka, environment, registry } = this.#options;
-    let checked: Applied = { catalogue: this.#catalogue, message: "" };
+    let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
     const done = await this.#log.write(async () => {
       const before = this.#catalogue;
       checked = applyStatement(statement, before, this.applyOptions(properties));
@@ -119,7 +129,7 @@ export class ServiceState {
       const prepared = await prepareStatement(checked, {
         kafka,
         readRules: environment.readRules,
-        person,
+        user,
         before,
       });
       return {
@@ -132,7 +142,7 @@ export class ServiceState {
     const { outcome, number } = done;
     if (Error.isError(outcome)) throw outcome;
     if (outcome.deletedTopic !== undefined) {
-      await this.#deleteTopic(outcome.deletedTopic, person?.kafka ?? kafka);
+      await this.#deleteTopic(outcome.deletedTopic, user?.kafka ?? kafka);
       for (const subject of outcome.deletedSubjects ?? []) await registry.delete(subject);
     }
     return { ...outcome, number };
@@ -140,13 +150,16 @@ export class ServiceState {
 
   /** Also stops the queries on this server. */
   async close(): Promise<void> {
-    this.#rights?.close();
+    this.#permissionWatcher?.close();
     await this.#log.close();
     this.#ended.close();
     await Promise.all([...this.#endings, ...Array.from(this.#running.values(), (query) => query.close())]);
   }
 
-  #replay({ version, statement: text, properties, starts, author }: LoggedStatement, number: number): Applied | Error {
+  #replay(
+    { version, statement: text, properties, starts, author }: LoggedStatement,
+    number: number,
+  ): StatementOutcome | Error {
     const outcome = this.#apply(text, {
       ...this.applyOptions(new Map(Object.entries(properties)), number),
       starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
@@ -159,18 +172,18 @@ export class ServiceState {
     if (!this.#isReplayed)
       for (const id of this.#catalogue.queries.keys())
         if (!outcome.catalogue.queries.has(id)) this.#endedBefore.add(id);
-    this.#catalogue = signedBy(author, this.#catalogue, outcome.catalogue);
+    this.#catalogue = withAuthor(author, this.#catalogue, outcome.catalogue);
     if (this.#isReplayed) this.#follow();
     return outcome;
   }
 
-  #apply(text: string, options: ApplyOptions): Applied | Error {
+  #apply(text: string, options: ApplyOptions): StatementOutcome | Error {
     try {
       const [statement] = parseStatements(text);
       if (statement === undefined || !isCatalogueStatement(statement)) return new Error("it has no effect");
       return applyStatement(statement, this.#catalogue, options);
     } catch (error) {
-      return Error.isError(error) ? error : new Error(String(error));
+      return errorOf(error);
     }
   }
 

@@ -4,12 +4,15 @@ import { checkTopics } from "@samsa/streams";
 import type { TopicOfSource } from "../catalogue/apply-statement.ts";
 import { sourcesOf } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { startOf } from "../catalogue/settings.ts";
+import { offsetResetOf } from "../catalogue/settings.ts";
 import { queryGraph } from "../graph/query-graph.ts";
 import type { Source } from "../sources/source.ts";
 
 /** Rejects with an Error whose message is shown to the user. */
-export async function makeTopic(kafka: Kafka, { name, properties, likeTopic, isTable }: TopicOfSource): Promise<void> {
+export async function ensureTopic(
+  kafka: Kafka,
+  { name, properties, likeTopic, isTable }: TopicOfSource,
+): Promise<void> {
   const { topics } = kafka.admin();
   const [there] = await topics.describe([name]);
   const { partitions, replicas, retentionMs, cleanupPolicy } = properties;
@@ -70,11 +73,11 @@ export async function checkTopicsOf(kafka: Kafka, query: PersistentQuery, target
  * The current end offsets of the query's streams. The query starts there, so it does not miss rows that arrive while it
  * starts. Undefined if it reads from the beginning.
  */
-export async function startsOf(
+export async function startOffsetsOf(
   kafka: Kafka,
   { plan, properties }: PersistentQuery,
 ): Promise<Record<string, number[]> | undefined> {
-  if (startOf(properties) === "earliest") return undefined;
+  if (offsetResetOf(properties) === "earliest") return undefined;
   const admin = kafka.admin();
   const topics = sourcesOf(plan.step).flatMap(({ kind, topic }) => (kind === "STREAM" ? [topic] : []));
   const found = await admin.topics.describe([...new Set(topics)]);

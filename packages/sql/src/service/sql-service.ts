@@ -3,40 +3,40 @@ import type { Kafka } from "@samsa/client";
 import type { Logger, World } from "@samsa/env";
 import { planContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import { hasTableScans, hasVariables, startOf } from "../catalogue/settings.ts";
+import { hasTableScans, hasVariables, offsetResetOf } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { printStatement } from "../parser/print-statement.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import type { Select } from "../parser/select.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { PrintTopic } from "../parser/statements/print-topic.ts";
-import type { Person } from "../people/person.ts";
-import { requireRights } from "../people/require-rights.ts";
-import { producerOf, type RecordProducer } from "../people/rows-of-person.ts";
-import { type StateInUse, visibleState } from "../people/visible-state.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { limitOf, planPull } from "../plan/plan-pull.ts";
 import { type PlannedQuery, planSelect } from "../plan/plan-select.ts";
 import type { Read } from "../plan/steps.ts";
 import { printTopic } from "../queries/print-topic.ts";
-import { type AskServer, isAskedByServer } from "../queries/pull/ask-server.ts";
-import { inTurns } from "../queries/pull/in-turns.ts";
+import { type ForwardQuery, isForwardedRequest } from "../queries/pull/forward-query.ts";
 import { requireKeys } from "../queries/pull/key-lookup.ts";
 import { pullRows } from "../queries/pull/pull-query.ts";
 import { sourceReader } from "../queries/pull/source-rows.ts";
+import { withTimeSlices } from "../queries/pull/time-slices.ts";
 import { pushRows } from "../queries/push-query.ts";
-import { QueryProblems } from "../queries/running/query-problems.ts";
-import { inText, Refusal } from "../refusal.ts";
+import { QueryErrorLog } from "../queries/running/query-error-log.ts";
+import { Refusal, withSqlErrors } from "../refusal.ts";
+import { requirePermissions } from "../users/require-permissions.ts";
+import type { AuthenticatedUser } from "../users/user.ts";
+import { producerOf, type RecordProducer } from "../users/user-producer.ts";
+import { type StatementState, visibleState } from "../users/visible-state.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { AskConnect } from "./connect-api.ts";
+import type { SendToConnect } from "./connect-api.ts";
 import type { Engine, Inserter, PrintResult, QueryResult, ResultRow, Session } from "./engine.ts";
 import type { Entity } from "./entities.ts";
-import { checkAll, executeStatement, type StatementContext } from "./execute-statement.ts";
+import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
 import { inserterOf } from "./inserter.ts";
 import { inferSource } from "./schemas/infer-source.ts";
 import { newestRecords } from "./schemas/newest-records.ts";
 import type { ServiceState } from "./service-state.ts";
-import { ShownQueries, type ShownQuery } from "./shown-queries.ts";
+import { TransientQueries, type TransientQuery } from "./transient-queries.ts";
 import { withVariables } from "./variables.ts";
 
 export interface ServiceParts {
@@ -48,17 +48,17 @@ export interface ServiceParts {
   readonly state: ServiceState;
   readonly serviceId: string;
   readonly clusterId: string;
-  readonly askServer: AskServer | undefined;
-  readonly askConnect: AskConnect | undefined;
+  readonly forwardQuery: ForwardQuery | undefined;
+  readonly sendToConnect: SendToConnect | undefined;
   /** The authenticated user, whose credentials `kafka` has. Undefined if authentication is off. */
-  readonly person?: Person;
+  readonly user?: AuthenticatedUser;
 }
 
 export class SqlService implements Engine {
   readonly serviceId: string;
   readonly clusterId: string;
   readonly #parts: ServiceParts;
-  readonly #shown = new ShownQueries();
+  readonly #shown = new TransientQueries();
 
   constructor(parts: ServiceParts) {
     this.#parts = parts;
@@ -74,12 +74,12 @@ export class SqlService implements Engine {
     const entities: Entity[] = [];
     const state = await this.#state();
     const statements = await this.#inferred(given, state, session).catch((error: unknown) =>
-      inText(text, (): never => {
+      withSqlErrors(text, (): never => {
         throw error;
       }),
     );
     const context: StatementContext = { ...this.#parts, state, session, written: text, entities, shown: this.#shown };
-    inText(text, () => checkAll(statements, context));
+    withSqlErrors(text, () => validateStatements(statements, context));
     for (const statement of statements) entities.push(await executeStatement(statement, context));
     return entities;
   }
@@ -89,18 +89,22 @@ export class SqlService implements Engine {
     session: Session,
     { signal }: { readonly signal: AbortSignal },
   ): Promise<QueryResult | PrintResult> {
-    return this.ask(written(text, session), session, signal);
+    return this.runQuery(written(text, session), session, signal);
   }
 
   /** Runs one SELECT or PRINT. Rejects with an SqlError if it is invalid. */
-  async ask({ text, statements }: Written, session: Session, signal: AbortSignal): Promise<QueryResult | PrintResult> {
+  async runQuery(
+    { text, statements }: Written,
+    session: Session,
+    signal: AbortSignal,
+  ): Promise<QueryResult | PrintResult> {
     const [statement, second] = statements;
     const state = await this.#state();
-    const { person } = this.#parts;
-    if (statement?.type === "select" && person !== undefined)
-      await requireRights(person, { reads: topicsOf(statement, state.catalogue) });
+    const { user } = this.#parts;
+    if (statement?.type === "select" && user !== undefined)
+      await requirePermissions(user, { reads: topicsOf(statement, state.catalogue) });
     const topics = statement?.type === "print topic" ? await this.#parts.kafka.admin().topics.list() : [];
-    return inText(text, () => {
+    return withSqlErrors(text, () => {
       if (statement === undefined) throw new Refusal({ at: { start: 0, end: 0 } }, "The text contains no statement.");
       if (second !== undefined) throw new Refusal(second, "Only one query is allowed at a time.");
       if (statement.type === "select") return this.#select(statement, { state, session, signal });
@@ -111,12 +115,12 @@ export class SqlService implements Engine {
   }
 
   /**
-   * Returns the same service for an authenticated user. `askServer` and `askConnect` send requests to other servers and
+   * Returns the same service for an authenticated user. `forwardQuery` and `sendToConnect` send requests to other servers and
    * to the Connect worker with the user's credentials.
    */
-  as(person: Person, askServer: AskServer, askConnect?: AskConnect): SqlService {
-    const { kafka } = person;
-    return new SqlService({ ...this.#parts, kafka, producer: producerOf(person), askServer, askConnect, person });
+  as(user: AuthenticatedUser, forwardQuery: ForwardQuery, sendToConnect?: SendToConnect): SqlService {
+    const { kafka } = user;
+    return new SqlService({ ...this.#parts, kafka, producer: producerOf(user), forwardQuery, sendToConnect, user });
   }
 
   closeQuery(queryId: string): boolean {
@@ -125,7 +129,7 @@ export class SqlService implements Engine {
 
   async inserter(target: string): Promise<Inserter> {
     const { producer, world, logger } = this.#parts;
-    const { note: log } = new QueryProblems("INSERT", { clock: world.clock, logger });
+    const { note: log } = new QueryErrorLog("INSERT", { clock: world.clock, logger });
     return inserterOf(target, { state: await this.#state(), producer, log });
   }
 
@@ -136,13 +140,13 @@ export class SqlService implements Engine {
   /** For a user, ends only the user's queries, since the service and the client belong to the caller. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#shown.endAll();
-    if (this.#parts.person !== undefined) return;
+    if (this.#parts.user !== undefined) return;
     await this.#parts.state.close();
     await this.#parts.kafka.close();
   }
 
   /** A SET before a statement applies to it. */
-  async #inferred(given: readonly Statement[], state: StateInUse, session: Session): Promise<Statement[]> {
+  async #inferred(given: readonly Statement[], state: StatementState, session: Session): Promise<Statement[]> {
     const properties = new Map(session.properties);
     const recordsOf = (topic: string) => newestRecords(this.#parts.kafka, topic);
     const statements: Statement[] = [];
@@ -155,9 +159,9 @@ export class SqlService implements Engine {
     return statements;
   }
 
-  async #state(): Promise<StateInUse> {
-    const { state, person } = this.#parts;
-    return person === undefined ? state : visibleState(state, person);
+  async #state(): Promise<StatementState> {
+    const { state, user } = this.#parts;
+    return user === undefined ? state : visibleState(state, user);
   }
 
   #select(select: Select, { state, session, signal }: Selecting): QueryResult {
@@ -166,26 +170,26 @@ export class SqlService implements Engine {
     const query = this.#newQuery(select, select.emit === undefined ? "query" : "transient");
     const { id: queryId, ending } = query;
     const until = AbortSignal.any([signal, ending.signal]);
-    const problems = new QueryProblems(queryId, { clock: world.clock, logger });
+    const problems = new QueryErrorLog(queryId, { clock: world.clock, logger });
     const log = problems.note;
     if (select.emit === undefined) {
       const plan = planPull(select, context);
       if (!hasTableScans(session.properties)) requireKeys(select, context);
-      const askServer = isAskedByServer(session.properties) ? undefined : this.#parts.askServer;
-      const reading = { kafka, signal: until, log, queries: state.queries, askServer };
+      const forwardQuery = isForwardedRequest(session.properties) ? undefined : this.#parts.forwardQuery;
+      const reading = { kafka, signal: until, log, queries: state.queries, forwardQuery };
       const source = sourceReader(select, context, reading);
-      const read = (step: Read) => inTurns(source(step), world.clock);
+      const read = (step: Read) => withTimeSlices(source(step), world.clock);
       const rows = this.#shown.follow(query, asResults(pullRows(plan, read, log)));
       return { type: "rows", kind: "pull", queryId, ...resultOf(plan, select), rows, problems };
     }
     const plan = planSelect(select, context, undefined);
-    const from = startOf(session.properties);
+    const from = offsetResetOf(session.properties);
     const rows = pushRows(plan, { kafka, from, limit: limitOf(select), signal: until, log });
     const followed = this.#shown.follow(query, rows);
     return { type: "rows", kind: "push", queryId, ...resultOf(plan, select), rows: followed, problems };
   }
 
-  #print(print: PrintTopic, topics: readonly string[], state: StateInUse, signal: AbortSignal): PrintResult {
+  #print(print: PrintTopic, topics: readonly string[], state: StatementState, signal: AbortSignal): PrintResult {
     const query = this.#newQuery(print, "print");
     const until = AbortSignal.any([signal, query.ending.signal]);
     const { kafka } = this.#parts;
@@ -194,7 +198,7 @@ export class SqlService implements Engine {
     return { type: "lines", queryId: query.id, lines: this.#shown.follow(query, lines) };
   }
 
-  #newQuery(statement: Select | PrintTopic, prefix: "query" | "transient" | "print"): ShownQuery {
+  #newQuery(statement: Select | PrintTopic, prefix: "query" | "transient" | "print"): TransientQuery {
     return {
       id: `${prefix}_${this.#parts.world.random.bytes(8).toString("hex")}`,
       statementText: `${printStatement(statement)};`,
@@ -205,7 +209,7 @@ export class SqlService implements Engine {
 }
 
 interface Selecting {
-  readonly state: StateInUse;
+  readonly state: StatementState;
   readonly session: Session;
   readonly signal: AbortSignal;
 }

@@ -2,6 +2,7 @@
  * ksqlDB's TERMINATE CLUSTER: terminates all queries, drops all streams and tables, and deletes the listed topics if
  * queries have written them. The service itself keeps running, and is empty.
  */
+import { messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 import { printName, printText } from "../parser/names.ts";
 import type { Engine } from "./engine.ts";
@@ -36,7 +37,7 @@ function patternOf(text: string): RE2JS {
   try {
     return RE2JS.compile(text);
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     throw new StatementFailed(
       `${printText(text)} is not a valid regular expression: ${reason}`,
       "TERMINATE CLUSTER;",

@@ -1,7 +1,7 @@
 /** The warnings in the results of statements: rows that queries could not process, and columns that lose something. */
+import { messageOf } from "@samsa/env";
 import { queriesOf } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { reasonOf } from "../graph/graph-context.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { Source } from "../sources/source.ts";
 import type { IntrospectionContext } from "./introspection/introspection-context.ts";
@@ -29,7 +29,7 @@ async function warningsOfColumns(source: Source, { kafka, state, session }: Intr
   const { registry } = state.applyOptions(session.properties).formats;
   if (registry === undefined) return [];
   return columnWarnings(source, registry, (topic) => newestRecords(kafka, topic)).catch((error: unknown) => [
-    `The columns could not be compared with the topic: ${reasonOf(error)}`,
+    `The columns could not be compared with the topic: ${messageOf(error)}`,
   ]);
 }
 

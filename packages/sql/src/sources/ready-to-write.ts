@@ -3,7 +3,7 @@ import { isWrapped } from "../formats/format-of.ts";
 import { columnsOf, type Source } from "./source.ts";
 
 /** Fetches the schemas that its keys and values are written with. Rejects if the columns do not fit them. */
-export async function readyToWrite(source: Source): Promise<void> {
+export async function fetchWriterSchemas(source: Source): Promise<void> {
   if (source.envelope !== undefined) return;
   for (const [part, format] of [
     ["key", source.keyFormat],

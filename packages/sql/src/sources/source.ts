@@ -1,7 +1,7 @@
 /** A stream or a table: a topic, and how its records are decoded. */
 import type { FormatSettings } from "../formats/row-format.ts";
 import type { SourceKind } from "../parser/statements/create-source.ts";
-import type { Author } from "../people/person.ts";
+import type { Author } from "../users/user.ts";
 import type { SqlType } from "../values/sql-type.ts";
 
 export interface Source {

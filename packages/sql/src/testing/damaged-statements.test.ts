@@ -6,23 +6,23 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { SqlError } from "../parser/sql-error.ts";
-import { damagedStatement, planText } from "./damaged-statements.ts";
-import { goodStatements } from "./good-statements.ts";
+import { fuzzedStatement, planText } from "./damaged-statements.ts";
+import { validStatements } from "./valid-statements.ts";
 
 const seed = Number(process.env.SAMSA_SEED ?? 39);
 const count = Number(process.env.SAMSA_DAMAGED ?? 2_000);
 /** CPU time for one text. Most need less than a millisecond. */
-const answerMsMax = 1_000;
+const responseMsMax = 1_000;
 
 test("the seed statements of the fuzzer are valid", () => {
-  for (const text of goodStatements) planText(text);
+  for (const text of validStatements) planText(text);
 });
 
 test(`${count} fuzzed statements are either planned or rejected with a position`, (context) => {
   const { random } = createSimulation({ seed }).world("damages");
   let refused = 0;
   for (let number = 0; number < count; number++) {
-    const text = damagedStatement(random);
+    const text = fuzzedStatement(random);
     const before = process.cpuUsage();
     try {
       planText(text);
@@ -33,7 +33,7 @@ test(`${count} fuzzed statements are either planned or rejected with a position`
       assert(line !== undefined && error.column >= 1 && error.column <= line.length + 1, error.message);
     }
     const { user, system } = process.cpuUsage(before);
-    assert((user + system) / 1000 < answerMsMax, `Text ${number} takes ${user / 1000} ms: ${text}`);
+    assert((user + system) / 1000 < responseMsMax, `Text ${number} takes ${user / 1000} ms: ${text}`);
   }
   context.diagnostic(`${refused} are refused`);
   assert(refused < count, "some are still right");
@@ -44,5 +44,5 @@ test("a statement with thousands of columns is planned quickly", () => {
   const stream = `CREATE STREAM wide (${names.join(" INT, ")} INT) WITH (KAFKA_TOPIC='wide', FORMAT='JSON');`;
   const before = process.cpuUsage();
   planText(`${stream} SELECT ${names.join()} FROM wide EMIT CHANGES; SELECT * FROM wide EMIT CHANGES;`);
-  assert(process.cpuUsage(before).user / 1000 < answerMsMax);
+  assert(process.cpuUsage(before).user / 1000 < responseMsMax);
 });

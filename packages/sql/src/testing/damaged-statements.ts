@@ -4,17 +4,17 @@
  */
 import type { Random } from "@samsa/env";
 import { applyStatement, isCatalogueStatement, planContext } from "../catalogue/apply-statement.ts";
-import { type Catalogue, sourceCalled } from "../catalogue/catalogue.ts";
-import { defaultFormats, faultOfSetting } from "../catalogue/settings.ts";
+import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
+import { defaultFormats, settingError } from "../catalogue/settings.ts";
 import { queryGraph } from "../graph/query-graph.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import type { Statement } from "../parser/statement.ts";
 import { planPull } from "../plan/plan-pull.ts";
 import { planSelect } from "../plan/plan-select.ts";
 import { recordOf } from "../queries/insert-values.ts";
-import { inText, Refusal } from "../refusal.ts";
-import { goodStatements, sourceStatements } from "./good-statements.ts";
+import { Refusal, withSqlErrors } from "../refusal.ts";
 import { openTestService, runText } from "./open-test-service.ts";
+import { sourceStatements, validStatements } from "./valid-statements.ts";
 
 const service = openTestService();
 runText(service, sourceStatements);
@@ -30,7 +30,7 @@ export const knownCatalogue: Catalogue = service.catalogue;
  */
 export function planText(text: string): void {
   const statements = parseStatements(text);
-  inText(text, () => {
+  withSqlErrors(text, () => {
     let catalogue = knownCatalogue;
     for (const [index, statement] of statements.entries()) catalogue = planned(statement, catalogue, index);
   });
@@ -50,9 +50,9 @@ function planned(statement: Statement, catalogue: Catalogue, number: number): Ca
     if (statement.emit === undefined) planPull(statement, context);
     else planSelect(statement, context, undefined);
   }
-  if (statement.type === "insert values") recordOf(statement, sourceCalled(statement.into, catalogue), context);
+  if (statement.type === "insert values") recordOf(statement, findSource(statement.into, catalogue), context);
   if (statement.type === "set") {
-    const fault = faultOfSetting(statement.name.value, statement.value.value);
+    const fault = settingError(statement.name.value, statement.value.value);
     if (fault !== undefined) throw new Refusal(statement, fault);
   }
   return catalogue;
@@ -60,9 +60,9 @@ function planned(statement: Statement, catalogue: Catalogue, number: number): Ca
 
 /** Words, numbers, texts, quoted names, white space, and single other characters. */
 const token = /\s+|\w+|'[^']*'|`[^`]*`|./gsu;
-const goodTokens = goodStatements.map((text) => text.match(token) ?? []);
+const goodTokens = validStatements.map((text) => text.match(token) ?? []);
 
-const strangers: readonly string[] = [
+const foreignTokens: readonly string[] = [
   ..."' \" ` ( ) [ ] < > , ; . * - + / % = -> => := :: @ $ # \\ { } ${ ? | & ~ ^".split(" "),
   ..."-- /* */ NULL NOT IN LIKE CASE END AS TRUE __proto__ constructor toString hasOwnProperty".split(" "),
   ..."0 -1 1e999 1e-999 .5 1. 0x10 9223372036854775807 -9223372036854775808 99999999999999999999999".split(" "),
@@ -89,7 +89,7 @@ const nestingMax = 300;
 const damagesMax = 2;
 
 /** Returns another statement with each call. */
-export function damagedStatement(random: Random): string {
+export function fuzzedStatement(random: Random): string {
   const tokens = [...oneOf(goodTokens, random)];
   for (let damages = 1 + random.integer(damagesMax); damages > 0; damages--) damage(tokens, random);
   const text = tokens.join("");
@@ -108,10 +108,10 @@ function damage(tokens: string[], random: Random): void {
       tokens.splice(at, 0, ...tokens.slice(at, at + few));
       return;
     case 2:
-      tokens.splice(at, 1, oneOf(strangers, random));
+      tokens.splice(at, 1, oneOf(foreignTokens, random));
       return;
     case 3:
-      tokens.splice(at, 0, oneOf(strangers, random));
+      tokens.splice(at, 0, oneOf(foreignTokens, random));
       return;
     case 4:
       // A token of another statement often gives an almost valid one.

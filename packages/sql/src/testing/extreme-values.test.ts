@@ -16,7 +16,7 @@ import { type Extremes, extremes } from "@samsa/values/testing";
 import { typeOfSql } from "../formats/typed/sql-types.ts";
 import { columnsOf } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
-import { askFinished } from "./finished-rows.ts";
+import { queryFinalRows } from "./finished-rows.ts";
 import { executeText, openTestService } from "./open-test-service.ts";
 import { serializerOf } from "./schema-records.ts";
 import type { TestService, TestTopicRecord } from "./test-service.ts";
@@ -99,7 +99,7 @@ async function send(format: string, { name, type, values }: Extremes): Promise<s
         reported.push(name);
         continue;
       }
-      const { rows } = await askFinished(service, `SELECT v FROM ${stream};`);
+      const { rows } = await queryFinalRows(service, `SELECT v FROM ${stream};`);
       assert.deepEqual(service.problems, [], what);
       // DELIMITED writes NULL and an empty value in the same way, as in ksqlDB.
       const isEmpty = stream === "out_DELIMITED" && comparable(value) === '""';

@@ -1,27 +1,27 @@
 /** Pull queries over streams and tables after a test has written all its input. */
 import { bufferOf } from "@samsa/values";
-import type { Problem } from "../graph/graph-context.ts";
+import type { ProcessingError } from "../graph/graph-context.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import { planPull } from "../plan/plan-pull.ts";
 import type { ResultColumn } from "../plan/plan-select.ts";
 import type { Read } from "../plan/steps.ts";
 import { pullRows } from "../queries/pull/pull-query.ts";
 import { rowsOfRecords, type StoredRecord } from "../queries/pull/record-rows.ts";
-import { inText } from "../refusal.ts";
+import { withSqlErrors } from "../refusal.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { TestService, TestTopicRecord } from "./test-service.ts";
 
-export interface FinishedRows {
+export interface FinalRows {
   readonly columns: readonly ResultColumn[];
   readonly rows: readonly Row[];
 }
 
 /** Runs one SELECT without EMIT. Throws an SqlError if it is invalid. */
-export async function askFinished(service: TestService, text: string): Promise<FinishedRows> {
+export async function queryFinalRows(service: TestService, text: string): Promise<FinalRows> {
   const [select] = parseStatements(text);
   if (select?.type !== "select") throw new Error(`${text} is no query.`);
-  const plan = inText(text, () => planPull(select, service.context));
-  const log = (problem: Problem): void => void service.problems.push(problem);
+  const plan = withSqlErrors(text, () => planPull(select, service.context));
+  const log = (problem: ProcessingError): void => void service.problems.push(problem);
   const read = (step: Read) => rowsOfRecords(step, [service.records(step.source.topic).map(storedRecord)], log);
   const rows: Row[] = [];
   for await (const row of pullRows(plan, read, log)) rows.push(row);

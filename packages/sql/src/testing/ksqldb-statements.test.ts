@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rowJson } from "../values/json-text.ts";
-import { askFinished } from "./finished-rows.ts";
+import { queryFinalRows } from "./finished-rows.ts";
 import { openTestService, runText } from "./open-test-service.ts";
 import type { TestService } from "./test-service.ts";
 
@@ -26,7 +26,7 @@ function shown(bytes: Uint8Array | null): string {
 }
 
 async function found(service: TestService, query: string): Promise<string[]> {
-  const { rows, columns } = await askFinished(service, query);
+  const { rows, columns } = await queryFinalRows(service, query);
   const types = columns.map(({ type }) => type);
   return rows.map((row) => rowJson(row, types));
 }

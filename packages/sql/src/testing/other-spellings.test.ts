@@ -12,9 +12,9 @@ import { columnsOf } from "../sources/source.ts";
 import { rowJson } from "../values/json-text.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { valueText } from "../values/value-text.ts";
-import { askFinished } from "./finished-rows.ts";
+import { queryFinalRows } from "./finished-rows.ts";
 import { openTestService, runText } from "./open-test-service.ts";
-import { OtherSpellings } from "./other-spellings.ts";
+import { AlternativeSerializations } from "./other-spellings.ts";
 import type { TestService } from "./test-service.ts";
 
 const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
@@ -89,7 +89,7 @@ function statementsOf({ keys, values, keyFormat, valueFormat }: Drawn): string {
 }
 
 /** The key and the value of a record as our own queries write them. */
-function written(service: TestService, name: string, row: Row, spellings?: OtherSpellings) {
+function written(service: TestService, name: string, row: Row, spellings?: AlternativeSerializations) {
   const source = service.catalogue.sources.get(name);
   assert(source !== undefined);
   const [keys, values] = [columnsOf(source, "key"), columnsOf(source, "value")];
@@ -138,7 +138,7 @@ test("queries give the same results however other producers serialize the input 
     const { random } = createSimulation({ seed }).world("writers");
     const drawn = draw(random);
     const text = statementsOf(drawn);
-    const spellings = new OtherSpellings(random);
+    const spellings = new AlternativeSerializations(random);
     const [ours, others] = [openTestService(), openTestService()];
     for (const service of [ours, others]) runText(service, text);
     const hasLiterals = ![...drawn.keys, ...drawn.values].some((type) => /^(?:STRUCT|ARRAY)/.test(type));
@@ -152,7 +152,7 @@ test("queries give the same results however other producers serialize the input 
           : (values[random.integer(values.length)] ?? null);
       });
       const isDeletion = (name === "T" || name === "U") && random.integer(6) === 0;
-      const write = (service: TestService, by?: OtherSpellings): void => {
+      const write = (service: TestService, by?: AlternativeSerializations): void => {
         const record = { ...written(service, name, row, by), timestamp: number };
         service.write(name.toLowerCase(), isDeletion ? { ...record, value: null } : record);
       };
@@ -170,7 +170,7 @@ test("queries give the same results however other producers serialize the input 
       `SELECT ${key}, COUNT(*) FROM s GROUP BY ${key};`,
       ...(drawn.keys.length === 1 ? ["SELECT s.k0, s.v0, t.v1 FROM s JOIN t ON s.k0 = t.k0;"] : []),
     ]) {
-      const [expected, actual] = await Promise.all([ours, others].map((service) => askFinished(service, query)));
+      const [expected, actual] = await Promise.all([ours, others].map((service) => queryFinalRows(service, query)));
       const types = expected?.columns.map(({ type }) => type) ?? [];
       const shown = (rows: readonly Row[] = []): string[] => rows.map((row) => rowJson(row, types));
       assert.deepEqual(shown(actual?.rows), shown(expected?.rows), `${query} with ${context}`);

@@ -8,7 +8,7 @@ import { valueText } from "../values/value-text.ts";
 
 const byteOrderMark = "\ufeff";
 
-export class OtherSpellings {
+export class AlternativeSerializations {
   readonly #random: Random;
 
   constructor(random: Random) {

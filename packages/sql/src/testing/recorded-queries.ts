@@ -33,7 +33,10 @@ interface JoinQuery {
 }
 
 /** Runs the query as SQL, and returns its output. */
-export async function answerTo({ query, input }: Omit<RecordedQuery, "output">): Promise<RecordedQuery["output"]> {
+export async function runRecordedQuery({
+  query,
+  input,
+}: Omit<RecordedQuery, "output">): Promise<RecordedQuery["output"]> {
   const service = openTestService();
   runText(service, statementsOf(query));
   for (const [topic, key, value, timestamp] of input)

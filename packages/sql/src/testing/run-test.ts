@@ -1,10 +1,10 @@
 /** Runs one test of a test file: its statements in order, without a broker. */
 
+import { messageOf } from "@samsa/env";
 import { planContext } from "../catalogue/apply-statement.ts";
-import { sourceCalled } from "../catalogue/catalogue.ts";
+import { findSource } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { hasSchema } from "../formats/format-of.ts";
-import { reasonOf } from "../graph/graph-context.ts";
 import { keyBytes, rowReader } from "../graph/row-reader.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
 import { printExpression } from "../parser/print-expression.ts";
@@ -12,8 +12,8 @@ import { parseStatements } from "../parser/read-statements.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { AssertSource, AssertValues } from "../parser/statements/assert-content.ts";
 import { windowColumns } from "../plan/read-source.ts";
-import { timeColumn, valueFor } from "../queries/insert-values.ts";
-import { inText, Refusal } from "../refusal.ts";
+import { evaluateForColumn, timeColumn } from "../queries/insert-values.ts";
+import { Refusal, withSqlErrors } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
 import { isSameValue } from "../values/comparing.ts";
@@ -53,12 +53,12 @@ export async function runTest(
   const runAll = async (script: string, depth: number): Promise<void> => {
     for (const statement of parseStatements(script))
       await runOne(statement, depth).catch((error: unknown) =>
-        inText(script, () => {
+        withSqlErrors(script, () => {
           throw error;
         }),
       );
   };
-  const failure = await runAll(text, 0).then(() => undefined, reasonOf);
+  const failure = await runAll(text, 0).then(() => undefined, messageOf);
   await service.close();
   if (expected === undefined) return { name, failure };
   if (failure === undefined) return { name, failure: "The test expects an error, but there was none." };
@@ -80,12 +80,12 @@ function assertValues(
   functions: FunctionRegistry,
   read: Map<string, number>,
 ): void {
-  const source = sourceCalled(statement.source, service.catalogue);
-  const place = read.get(source.topic) ?? 0;
-  const record = service.records(source.topic)[place];
+  const source = findSource(statement.source, service.catalogue);
+  const position = read.get(source.topic) ?? 0;
+  const record = service.records(source.topic)[position];
   if (record === undefined)
-    throw new Refusal(statement, `${source.name} has only ${place} records, but another one was expected.`);
-  read.set(source.topic, place + 1);
+    throw new Refusal(statement, `${source.name} has only ${position} records, but another one was expected.`);
+  read.set(source.topic, position + 1);
   const { isDeletion, values } = statement;
   const columns = columnsOfAssertion(statement, source);
   if (columns.length !== values.length)
@@ -93,20 +93,20 @@ function assertValues(
   if ((record.value === null) !== isDeletion)
     throw new Refusal(
       statement,
-      `Record ${place + 1} of ${source.name} ${isDeletion ? "is no deletion" : "has no value"}.`,
+      `Record ${position + 1} of ${source.name} ${isDeletion ? "is no deletion" : "has no value"}.`,
     );
   const row = valuesOf(record, source);
   const context = planContext(service.catalogue, functions);
   for (const [index, column] of columns.entries()) {
     const expression = values[index];
     if (expression === undefined) continue;
-    const expected = valueFor(expression, column, context);
+    const expected = evaluateForColumn(expression, column, context);
     const actual = row.get(column.name) ?? null;
     if (isSameValue(expected, actual)) continue;
     const shown = actual === null ? "NULL" : valueText(actual, column.type);
     throw new Refusal(
       expression,
-      `${column.name} of record ${place + 1} of ${source.name} is ${shown}, not ${printExpression(expression)}.`,
+      `${column.name} of record ${position + 1} of ${source.name} is ${shown}, not ${printExpression(expression)}.`,
     );
   }
 }
@@ -142,7 +142,7 @@ function valuesOf({ key, value, timestamp, headers = [] }: TestTopicRecord, sour
 /** Throws a Refusal unless the stream or table has these columns and properties. */
 function assertSource(statement: AssertSource, service: TestService, functions: FunctionRegistry): void {
   const { kind, name, columns, properties } = statement;
-  const source = sourceCalled(name, service.catalogue);
+  const source = findSource(name, service.catalogue);
   if (source.kind !== kind) throw new Refusal(statement, `${source.name} is a ${source.kind.toLowerCase()}.`);
   const { resolveType } = planContext(service.catalogue, functions);
   const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { functionsWith } from "../expressions/calls/registry.ts";
+import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { printSource } from "../sources/print-source.ts";
 import { executeText, openTestService } from "./open-test-service.ts";
 import { runTest } from "./run-test.ts";
@@ -230,7 +230,7 @@ test("PROTOBUF_NOSR has no schema id, and writes NULL by its nullable representa
 });
 
 test("a SQL test file can use schema registry formats", async () => {
-  const functions = functionsWith(createSimulation({ seed: 1 }).world("sql"));
+  const functions = createFunctionRegistry(createSimulation({ seed: 1 }).world("sql"));
   const text = (total: string) => `
     CREATE STREAM s (k VARCHAR KEY, price DECIMAL(6, 2)) WITH (KAFKA_TOPIC = 's', FORMAT = 'AVRO');
     CREATE TABLE t WITH (FORMAT = 'PROTOBUF') AS SELECT k, SUM(price) AS total FROM s GROUP BY k;

@@ -2,7 +2,7 @@
 import type { SchemaType } from "@samsa/registry/schemas";
 import { Slab, schemaWriterOf } from "@samsa/registry/values";
 import { rowJson } from "../values/json-text.ts";
-import { askFinished } from "./finished-rows.ts";
+import { queryFinalRows } from "./finished-rows.ts";
 import type { TestService } from "./test-service.ts";
 
 /** Registers the schema, and returns the function that serializes its plain values. */
@@ -28,7 +28,7 @@ export function avroRecord(fields: Readonly<Record<string, unknown>>, name = "R"
 
 /** The rows of a pull query as JSON arrays. */
 export async function rowTexts(service: TestService, query: string): Promise<string[]> {
-  const { rows, columns } = await askFinished(service, query);
+  const { rows, columns } = await queryFinalRows(service, query);
   const types = columns.map(({ type }) => type);
   return rows.map((row) => rowJson(row, types));
 }

@@ -2,18 +2,18 @@
 import { bytes, type TestDriver, test, type ValueType } from "@samsa/streams";
 import { bufferOf } from "@samsa/values";
 import {
-  type Applied,
   type ApplyOptions,
   applyStatement,
   isCatalogueStatement,
   planContext,
+  type StatementOutcome,
 } from "../catalogue/apply-statement.ts";
-import { type Catalogue, emptyCatalogue, sourceCalled } from "../catalogue/catalogue.ts";
+import { type Catalogue, emptyCatalogue, findSource } from "../catalogue/catalogue.ts";
 import { sourcesOf } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { defaultFormats } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
-import type { Problem } from "../graph/graph-context.ts";
+import type { ProcessingError } from "../graph/graph-context.ts";
 import { queryGraph } from "../graph/query-graph.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
@@ -22,7 +22,7 @@ import { Refusal } from "../refusal.ts";
 import { inferSource } from "../service/schemas/infer-source.ts";
 import type { SampleRecord } from "../service/schemas/newest-records.ts";
 import { registerSchemas } from "../service/schemas/register-schemas.ts";
-import { readyToWrite } from "../sources/ready-to-write.ts";
+import { fetchWriterSchemas } from "../sources/ready-to-write.ts";
 import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
 
@@ -42,7 +42,7 @@ const raw = { key: bytes as ValueType<Uint8Array>, value: bytes as ValueType<Uin
 export class TestService {
   catalogue: Catalogue = emptyCatalogue;
   /** Rows that could not be read or written. */
-  readonly problems: Problem[] = [];
+  readonly problems: ProcessingError[] = [];
   /** The version of further statements. */
   version: StatementVersion = newestVersion;
   readonly registry: MemoryRegistry = new MemoryRegistry();
@@ -71,24 +71,24 @@ export class TestService {
     const recordsOf = async (topic: string) => this.#newestRecords(topic);
     const statement = await inferSource(given, { catalogue, formats: this.#formats, recordsOf });
     const isInsert = statement.type === "insert values" || statement.type === "insert select";
-    if (isInsert) await readyToWrite(sourceCalled(statement.into, catalogue));
+    if (isInsert) await fetchWriterSchemas(findSource(statement.into, catalogue));
     const { queryId, deletedSubjects = [] } = this.run(statement) ?? {};
     for (const subject of deletedSubjects) await this.registry.delete(subject);
     for (const source of this.catalogue.sources.values()) {
       const old = catalogue.sources.get(source.name);
       if (old === source) continue;
       await registerSchemas(source, { old, isResult: queryId !== undefined, mayWrite: async () => true });
-      if (queryId !== undefined) await readyToWrite(source);
+      if (queryId !== undefined) await fetchWriterSchemas(source);
     }
   }
 
   /** Throws a Refusal if the statement is invalid. */
-  run(statement: Statement): Applied | undefined {
+  run(statement: Statement): StatementOutcome | undefined {
     if (isCatalogueStatement(statement)) return this.#apply(statement);
     if (statement.type === "set") this.set(statement.name.value, statement.value.value);
     else if (statement.type === "unset") this.#properties.delete(statement.name.value);
     else if (statement.type === "insert values") {
-      const source = sourceCalled(statement.into, this.catalogue);
+      const source = findSource(statement.into, this.catalogue);
       const { misfits, ...record } = recordOf(statement, source, this.context);
       for (const reason of misfits) this.problems.push({ doing: `writing a row to ${source.topic}`, reason });
       this.write(source.topic, { ...record, timestamp: record.timestamp ?? 0 });
@@ -127,7 +127,7 @@ export class TestService {
     return samples.reverse();
   }
 
-  #apply(statement: Parameters<typeof applyStatement>[0]): Applied {
+  #apply(statement: Parameters<typeof applyStatement>[0]): StatementOutcome {
     const options: ApplyOptions = {
       functions: this.#functions,
       number: this.#number,

@@ -11,7 +11,7 @@ import { valueText } from "./value-text.ts";
 export type Conversion = (value: SqlValue) => SqlValue;
 
 /** For types with the same representation. */
-export const unchanged: Conversion = (value) => value;
+export const identityConversion: Conversion = (value) => value;
 
 const dayMs = 86_400_000;
 
@@ -44,12 +44,12 @@ function castOfStruct(from: StructSqlType, to: StructSqlType, castPlain: typeof 
   for (const field of to.fields) {
     const index = from.fields.findIndex(({ name }) => name === field.name);
     const source = from.fields[index];
-    const cast = source === undefined ? unchanged : castOf(source.type, field.type, castPlain);
+    const cast = source === undefined ? identityConversion : castOf(source.type, field.type, castPlain);
     if (cast === undefined) return undefined;
     casts.push({ index, cast });
   }
   const convert: Conversion = (value) => casts.map(({ index, cast }) => orNull(cast, (value as Row)[index] ?? null));
-  const isInOrder = casts.length === from.fields.length && casts.every(({ index }, place) => index === place);
+  const isInOrder = casts.length === from.fields.length && casts.every(({ index }, position) => index === position);
   return isInOrder
     ? unlessUnchanged(
         casts.map(({ cast }) => cast),
@@ -59,7 +59,7 @@ function castOfStruct(from: StructSqlType, to: StructSqlType, castPlain: typeof 
 }
 
 function unlessUnchanged(parts: readonly Conversion[], convert: Conversion): Conversion {
-  return parts.every((part) => part === unchanged) ? unchanged : convert;
+  return parts.every((part) => part === identityConversion) ? identityConversion : convert;
 }
 
 function orNull(convert: Conversion, value: SqlValue): SqlValue {
@@ -68,11 +68,11 @@ function orNull(convert: Conversion, value: SqlValue): SqlValue {
 
 export function castOfPlain(from: SqlType, to: SqlType): Conversion | undefined {
   if (to.kind === "VARCHAR") {
-    if (from.kind === "VARCHAR") return unchanged;
+    if (from.kind === "VARCHAR") return identityConversion;
     return from.kind === "BYTES" ? undefined : (value) => valueText(value, from);
   }
   if (from.kind === "VARCHAR") return castOfText(to);
-  if (from.kind === to.kind && from.kind !== "DECIMAL") return unchanged;
+  if (from.kind === to.kind && from.kind !== "DECIMAL") return identityConversion;
   if (from.kind === "TIMESTAMP" && to.kind === "DATE") return (value) => Math.floor((value as number) / dayMs);
   if (from.kind === "TIMESTAMP" && to.kind === "TIME") {
     return (value) => (((value as number) % dayMs) + dayMs) % dayMs;
@@ -131,8 +131,8 @@ function castOfNumber(from: SqlType, to: SqlType): Conversion | undefined {
     case "BIGINT":
       return castOfWhole(from.kind, to);
     case "DOUBLE":
-      if (to.kind === "INT") return (value) => wholeOfDouble(value as number, 32) as number;
-      if (to.kind === "BIGINT") return (value) => wholeOfDouble(value as number, 64);
+      if (to.kind === "INT") return (value) => truncateDouble(value as number, 32) as number;
+      if (to.kind === "BIGINT") return (value) => truncateDouble(value as number, 64);
       return to.kind === "DECIMAL" ? (value) => toDecimalType(decimalOfDouble(value as number), to) : undefined;
     case "DECIMAL": {
       const { scale } = from;
@@ -141,7 +141,7 @@ function castOfNumber(from: SqlType, to: SqlType): Conversion | undefined {
       if (to.kind === "DOUBLE") return (value) => doubleOfDecimal(value as bigint, scale);
       if (to.kind !== "DECIMAL") return undefined;
       const isWider = to.scale === scale && to.precision >= from.precision;
-      return isWider ? unchanged : (value) => toDecimalType({ digits: value as bigint, scale }, to);
+      return isWider ? identityConversion : (value) => toDecimalType({ digits: value as bigint, scale }, to);
     }
     default:
       return undefined;
@@ -153,9 +153,9 @@ function castOfWhole(from: "INT" | "BIGINT", to: SqlType): Conversion | undefine
     case "INT":
       return (value) => intOfBigint(value as BigintValue);
     case "BIGINT":
-      return unchanged;
+      return identityConversion;
     case "DOUBLE":
-      return from === "INT" ? unchanged : Number;
+      return from === "INT" ? identityConversion : Number;
     case "DECIMAL":
       return (value) => toDecimalType({ digits: BigInt(value as BigintValue), scale: 0 }, to);
     default:
@@ -164,7 +164,7 @@ function castOfWhole(from: "INT" | "BIGINT", to: SqlType): Conversion | undefine
 }
 
 /** Like Java's cast: drops the fraction, clamps to the range, and returns 0 for NaN. */
-export function wholeOfDouble(value: number, bits: 32 | 64): BigintValue {
+export function truncateDouble(value: number, bits: 32 | 64): BigintValue {
   if (Number.isNaN(value)) return 0;
   const limit = 2 ** (bits - 1);
   if (value >= limit) return integerOf(2n ** BigInt(bits - 1) - 1n);

@@ -9,7 +9,7 @@ const shortEscapes: ReadonlyMap<string, string> = new Map([
 const hidden = /(?![\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** Escapes these characters as in JSON. One above U+FFFF becomes two escapes. */
-export function withoutControls(text: string): string {
+export function escapeControlCharacters(text: string): string {
   const unitText = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return text.replaceAll(
     hidden,

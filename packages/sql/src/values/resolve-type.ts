@@ -5,31 +5,31 @@ import { Refusal } from "../refusal.ts";
 import { precisionMax } from "./limits.ts";
 import type { SqlType } from "./sql-type.ts";
 
-export function resolveType(dataType: DataType, ownTypes: ReadonlyMap<string, SqlType>): SqlType {
+export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string, SqlType>): SqlType {
   switch (dataType.type) {
     case "DECIMAL":
       return resolveDecimal(dataType);
     case "ARRAY":
-      return { kind: "ARRAY", items: resolveType(dataType.items, ownTypes) };
+      return { kind: "ARRAY", items: resolveType(dataType.items, customTypes) };
     case "MAP":
       return {
         kind: "MAP",
-        keys: resolveType(dataType.keys, ownTypes),
-        values: resolveType(dataType.values, ownTypes),
+        keys: resolveType(dataType.keys, customTypes),
+        values: resolveType(dataType.values, customTypes),
       };
     case "STRUCT":
       return {
         kind: "STRUCT",
         fields: dataType.fields.map((field) => ({
           name: field.name.name,
-          type: resolveType(field.dataType, ownTypes),
+          type: resolveType(field.dataType, customTypes),
         })),
       };
     case "own": {
       const { name } = dataType.name;
-      const type = ownTypes.get(name);
+      const type = customTypes.get(name);
       if (type !== undefined) return type;
-      const nearest = nearestName(name, [...ownTypes.keys(), "VARCHAR", "BIGINT", "DOUBLE", "BOOLEAN", "TIMESTAMP"]);
+      const nearest = nearestName(name, [...customTypes.keys(), "VARCHAR", "BIGINT", "DOUBLE", "BOOLEAN", "TIMESTAMP"]);
       throw new Refusal(
         dataType,
         `Type ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { askFinished, openTestService, runText, type TestService, valueJson, valueText } from "@samsa/sql/testing";
+import { openTestService, queryFinalRows, runText, type TestService, valueJson, valueText } from "@samsa/sql/testing";
 import { chosenSeed, createRandom } from "../../../crash/src/random.ts";
 import { finishedInput } from "./finished-input.ts";
 import { Postgres } from "./postgres.ts";
@@ -38,7 +38,7 @@ async function ask(
   service: TestService,
   text: string,
 ): Promise<{ readonly rows: Texts; readonly isDouble: boolean[] }> {
-  const { columns, rows } = await askFinished(service, text);
+  const { columns, rows } = await queryFinalRows(service, text);
   const texts = rows.map((row) =>
     columns.map(({ type }, index) => {
       const value = row[index] ?? null;

@@ -7,7 +7,7 @@ import { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
 import type { Logger, Random } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import { readTableRows, rowsIn } from "@samsa/lake/testing";
+import { readSnapshotRows, readTableRows } from "@samsa/lake/testing";
 import { ForgetfulStore } from "./forgetful-store.ts";
 import { SimulatedWriter, warehouseIn } from "./simulated-writer.ts";
 
@@ -173,8 +173,8 @@ class TablesScenario {
       const load = async (table: string) => writer?.tables.loadForReader(table);
       const loads = Promise.all([load("orders"), load("customers")]).catch(() => undefined);
       const [orders, customers] = (await Promise.race([loads, this.#sleep(10_000)])) ?? [];
-      if (orders !== undefined) orderCountsIn(await rowsIn(warehouse, orders.metadata));
-      if (customers !== undefined) customersIn(await rowsIn(warehouse, customers.metadata));
+      if (orders !== undefined) orderCountsIn(await readSnapshotRows(warehouse, orders.metadata));
+      if (customers !== undefined) customersIn(await readSnapshotRows(warehouse, customers.metadata));
     }
   }
 
@@ -185,7 +185,7 @@ class TablesScenario {
       await producer.send("orders", { partition: 0, value: JSON.stringify({ n }) });
       this.#orderCounts[0] = n + 1;
       const { metadata } = await writer.tables.loadForReader("orders");
-      const counts = orderCountsIn(await rowsIn(warehouseIn(this.#store.calm), metadata));
+      const counts = orderCountsIn(await readSnapshotRows(warehouseIn(this.#store.calm), metadata));
       assert.deepEqual(counts, this.#orderCounts, `a reader of ${writer.host} has the last acknowledged record`);
     }
   }

@@ -6,11 +6,11 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { type AclDecision, aclFromNames, decideByAcls } from "@samsa/metadata/acls";
 import { AclIndex } from "@samsa/metadata/image";
 import { type AclOperation, aclResourceType, wildcard } from "@samsa/protocol/acl-codes";
-import type { Author, ReadRules, TopicUse } from "@samsa/sql";
+import type { AclLoader, Author, TopicUse } from "@samsa/sql";
 
 const allowsAllKey = "allow.everyone.if.no.acl.found";
 
-export const readRules: ReadRules = async (kafka) => {
+export const readRules: AclLoader = async (kafka) => {
   let rules: AclIndex;
   let mayAllowAll: boolean;
   try {

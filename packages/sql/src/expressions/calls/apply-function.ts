@@ -4,9 +4,9 @@
  */
 import { withinLimits } from "../../values/limits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
-import type { Compiled } from "../compiled.ts";
+import type { CompiledExpression } from "../compiled.ts";
 
-type Evaluate = Compiled["evaluate"];
+type Evaluate = CompiledExpression["evaluate"];
 
 export interface FunctionToApply {
   readonly call: (...values: SqlValue[]) => SqlValue;
@@ -16,7 +16,7 @@ export interface FunctionToApply {
   readonly fail: (error: unknown) => void;
 }
 
-export function applyFunction(applied: FunctionToApply, values: readonly Compiled[]): Evaluate {
+export function applyFunction(applied: FunctionToApply, values: readonly CompiledExpression[]): Evaluate {
   const evaluators = values.map(({ evaluate }) => evaluate);
   const [first, second] = evaluators;
   if (first !== undefined && evaluators.length === 1) return withOne(applied, first);

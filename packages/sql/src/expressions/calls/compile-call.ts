@@ -1,5 +1,6 @@
 /** Compiles function calls: chooses the overload, converts the arguments to its types, and compiles lambdas. */
 
+import { messageOf } from "@samsa/env";
 import type { CallTypes, SqlFunction } from "../../functions/sql-function.ts";
 import type { Call, Expression, Lambda } from "../../parser/expression-tree.ts";
 import { Refusal } from "../../refusal.ts";
@@ -7,18 +8,18 @@ import { castOf } from "../../values/casts.ts";
 import { int, isSameType, type SqlType, varchar } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { widerType } from "../../values/widening.ts";
-import { coerce, converted } from "../coerce.ts";
-import { type Compiled, literal, nullOperand } from "../compiled.ts";
+import { coerce, withConversion } from "../coerce.ts";
+import { type CompiledExpression, compiledLiteral, nullOperand } from "../compiled.ts";
 import type { Compiler } from "../compiler.ts";
 import { applyFunction } from "./apply-function.ts";
-import { type Argument, type Match, unitOf } from "./signatures.ts";
+import { type Argument, type Match, timeUnitMs } from "./signatures.ts";
 import { boundType, type LambdaPattern } from "./type-pattern.ts";
 
 export interface ResolvedCall {
   readonly definition: SqlFunction;
   readonly types: CallTypes;
   /** Converted to the types that the function takes. The value of a lambda is a function. */
-  readonly arguments: readonly Compiled[];
+  readonly arguments: readonly CompiledExpression[];
 }
 
 /**
@@ -52,12 +53,12 @@ export function resolveCall(call: Call, compiler: Compiler): ResolvedCall {
 function compileArgument(call: Call, node: Expression, index: number, compiler: Compiler): Argument {
   if (node.type === "lambda") return node;
   if (!compiler.context.functions.takesUnit(call.name.name, index)) return compiler.compile(node);
-  const ms = node.type === "column" ? unitOf(node.name.name) : undefined;
-  if (ms !== undefined) return literal(int, ms);
+  const ms = node.type === "column" ? timeUnitMs(node.name.name) : undefined;
+  if (ms !== undefined) return compiledLiteral(int, ms);
   throw new Refusal(node, "Unknown unit of time. Expected DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS.");
 }
 
-function resolved(call: Call, { signature, bindings }: Match, values: readonly Compiled[]): ResolvedCall {
+function resolved(call: Call, { signature, bindings }: Match, values: readonly CompiledExpression[]): ResolvedCall {
   const { definition, result } = signature;
   const argumentTypes = values.map(({ type }) => type ?? varchar);
   const { result: given } = definition;
@@ -69,23 +70,23 @@ function resolved(call: Call, { signature, bindings }: Match, values: readonly C
 }
 
 function asParameter(
-  value: Compiled,
+  value: CompiledExpression,
   { parameters, bindings }: Match,
   index: number,
   node: Expression | Call,
-): Compiled {
+): CompiledExpression {
   const parameter = parameters[index];
   const type = parameter && boundType(parameter, bindings, value.type ?? undefined);
   if (type === undefined) return value;
   const isText = value.type?.kind === "VARCHAR" && type.kind !== "VARCHAR" && !value.isLiteral;
   const cast = isText ? castOf(varchar, type) : undefined;
-  return cast === undefined ? coerce(value, type, node) : converted(value, type, cast);
+  return cast === undefined ? coerce(value, type, node) : withConversion(value, type, cast);
 }
 
-function compileLambda(lambda: Lambda, match: Match, index: number, compiler: Compiler): Compiled {
+function compileLambda(lambda: Lambda, match: Match, index: number, compiler: Compiler): CompiledExpression {
   const pattern = match.parameters[index] as LambdaPattern;
-  const variables = lambda.parameters.map((parameter, place) => {
-    const type = boundType(pattern.parameters[place] ?? pattern.result, match.bindings);
+  const variables = lambda.parameters.map((parameter, position) => {
+    const type = boundType(pattern.parameters[position] ?? pattern.result, match.bindings);
     if (type === undefined)
       throw new Refusal(parameter, "The type of this expression is unknown, because the collection is NULL.");
     return { name: parameter.name, type, value: null as SqlValue };
@@ -96,7 +97,7 @@ function compileLambda(lambda: Lambda, match: Match, index: number, compiler: Co
   // A lambda is no SqlValue, but only the function ever sees it.
   const evaluate = (row: Row) => {
     const call = (...values: SqlValue[]): SqlValue => {
-      for (const [place, variable] of variables.entries()) variable.value = values[place] ?? null;
+      for (const [position, variable] of variables.entries()) variable.value = values[position] ?? null;
       return result.evaluate(row);
     };
     return call as unknown as SqlValue;
@@ -105,14 +106,19 @@ function compileLambda(lambda: Lambda, match: Match, index: number, compiler: Co
 }
 
 /** Converts the body to the result type of the signature, widened to what the type variable is bound to. */
-function bindResult({ result }: LambdaPattern, body: Compiled, { bindings }: Match, lambda: Lambda): Compiled {
+function bindResult(
+  { result }: LambdaPattern,
+  body: CompiledExpression,
+  { bindings }: Match,
+  lambda: Lambda,
+): CompiledExpression {
   const expected = boundType(result, bindings);
   if (result.kind !== "any") return expected === undefined ? body : coerce(body, expected, lambda.body);
   const type = expected && body.type ? stateType(expected, body.type) : (expected ?? body.type);
   if (type === null) throw new Refusal(lambda.body, "The type of this NULL is unknown. Use CAST(NULL AS …).");
   bindings.set(result.name, type);
   const cast = body.type?.kind === "DECIMAL" && type.kind === "DECIMAL" ? castOf(body.type, type) : undefined;
-  return cast === undefined ? coerce(body, type, lambda.body) : converted(body, type, cast);
+  return cast === undefined ? coerce(body, type, lambda.body) : withConversion(body, type, cast);
 }
 
 /** Sums of DECIMAL get a digit more with each step. This is the precision of the state; sums beyond it fail. */
@@ -128,7 +134,7 @@ function stateType(state: SqlType, result: SqlType): SqlType {
  * A function that fails returns NULL, and the expression around it is still evaluated, unlike with operators:
  * COALESCE(PARSE_DATE(a, …), PARSE_DATE(b, …)) is the second if the first fails.
  */
-export function compileCall(call: Call, compiler: Compiler): Compiled {
+export function compileCall(call: Call, compiler: Compiler): CompiledExpression {
   const { definition, types, arguments: values } = resolveCall(call, compiler);
   if (definition.kind !== "scalar") {
     const reason =
@@ -143,12 +149,8 @@ export function compileCall(call: Call, compiler: Compiler): Compiled {
     takesNull: definition.takesNull,
     fail: (error: unknown) => {
       if (error === nullOperand) return;
-      report?.(new Error(`${definition.name} failed: ${reasonOf(error)}`, { cause: error }));
+      report?.(new Error(`${definition.name} failed: ${messageOf(error)}`, { cause: error }));
     },
   };
   return { type: types.result, evaluate: applyFunction(applied, values) };
-}
-
-function reasonOf(error: unknown): string {
-  return Error.isError(error) ? error.message : String(error);
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aggregate, type SqlFunction, scalar } from "../../functions/sql-function.ts";
 import { parseStatements } from "../../parser/read-statements.ts";
-import { inText } from "../../refusal.ts";
+import { withSqlErrors } from "../../refusal.ts";
 import { compile } from "../compile.ts";
 import { FunctionRegistry } from "./registry.ts";
 
@@ -32,7 +32,7 @@ function called(expression: string): unknown {
   const { value } = select.items[0];
   const scope = { known: () => undefined, column: () => assert.fail("there are no columns") };
   const resolveType = () => assert.fail("there are no types");
-  return inText(text, () => compile(value, scope, { functions: registry, resolveType })).evaluate([]);
+  return withSqlErrors(text, () => compile(value, scope, { functions: registry, resolveType })).evaluate([]);
 }
 
 test("a function call selects the overload with the closest types, and a variadic overload last", () => {

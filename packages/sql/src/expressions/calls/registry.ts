@@ -6,16 +6,16 @@ import type { Call } from "../../parser/expression-tree.ts";
 import { nearestName } from "../../parser/nearest-name.ts";
 import { Refusal } from "../../refusal.ts";
 import { typeText } from "../../values/sql-type.ts";
-import { type Argument, type Match, match, type Signature, signatureOf, signatureText } from "./signatures.ts";
+import { type Argument, type Match, matchSignature, type Signature, signatureOf, signatureText } from "./signatures.ts";
 
 /**
- * The built-in functions and `own`. A user-defined function with the name of a built-in one is another overload of it.
+ * The built-in functions and `userDefined`. A user-defined function with the name of a built-in one is another overload of it.
  */
-export function functionsWith(
+export function createFunctionRegistry(
   world: Pick<World, "clock" | "random">,
-  own: readonly SqlFunction[] = [],
+  userDefined: readonly SqlFunction[] = [],
 ): FunctionRegistry {
-  return new FunctionRegistry(builtInFunctions(world), own);
+  return new FunctionRegistry(builtInFunctions(world), userDefined);
 }
 
 export class FunctionRegistry {
@@ -62,7 +62,7 @@ export class FunctionRegistry {
     }
     let best: Match | undefined;
     for (const signature of signatures) {
-      const found = match(signature, given);
+      const found = matchSignature(signature, given);
       if (found !== undefined && found.cost < (best?.cost ?? Number.POSITIVE_INFINITY)) best = found;
     }
     if (best !== undefined) return best;

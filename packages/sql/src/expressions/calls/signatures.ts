@@ -7,11 +7,11 @@ import type { SqlFunction } from "../../functions/sql-function.ts";
 import type { Lambda } from "../../parser/expression-tree.ts";
 import { isSameType, type SqlType } from "../../values/sql-type.ts";
 import { asDecimal, isNumber, wideningOf } from "../../values/widening.ts";
-import { joinedType } from "../coerce.ts";
-import type { Compiled } from "../compiled.ts";
+import { commonSupertype } from "../coerce.ts";
+import type { CompiledExpression } from "../compiled.ts";
 import { type Bindings, parseTypePattern, patternText, type TypePattern } from "./type-pattern.ts";
 
-export type Argument = Compiled | Lambda;
+export type Argument = CompiledExpression | Lambda;
 
 const unitMs: ReadonlyMap<string, number> = new Map([
   ["MILLISECOND", 1],
@@ -60,7 +60,7 @@ export function signatureText({ definition, parameters, repeated, result }: Sign
 }
 
 /** Returns undefined if the arguments do not match. */
-export function match(signature: Signature, given: readonly Argument[]): Match | undefined {
+export function matchSignature(signature: Signature, given: readonly Argument[]): Match | undefined {
   const parameters = spread(signature, given.length);
   if (parameters === undefined) return undefined;
   const bindings: Bindings = new Map();
@@ -84,7 +84,7 @@ function spread({ parameters, repeated }: Signature, count: number): readonly Ty
 }
 
 /** Returns the milliseconds of DAY, DAYS and the like; undefined if the word is not a unit of time. */
-export function unitOf(word: string): number | undefined {
+export function timeUnitMs(word: string): number | undefined {
   return unitMs.get(word) ?? (word.endsWith("S") ? unitMs.get(word.slice(0, -1)) : undefined);
 }
 
@@ -96,7 +96,7 @@ function costOf(parameter: TypePattern, argument: Argument, bindings: Bindings):
   if (argument.type === null) return 0;
   if (parameter.kind !== "any") return costOfType(parameter, argument.type, bindings);
   const bound = bindings.get(parameter.name) ?? null;
-  const joined = joinedType(bound, argument);
+  const joined = commonSupertype(bound, argument);
   return joined ? bind(parameter.name, joined, bindings) : undefined;
 }
 
@@ -113,7 +113,7 @@ function costOfType(parameter: TypePattern, type: SqlType, bindings: Bindings): 
     case "unit":
       return 0;
     case "any": {
-      const joined = joinedType(bindings.get(parameter.name) ?? null, { type, evaluate: () => null });
+      const joined = commonSupertype(bindings.get(parameter.name) ?? null, { type, evaluate: () => null });
       return joined ? bind(parameter.name, joined, bindings) : undefined;
     }
     case "any DECIMAL": {

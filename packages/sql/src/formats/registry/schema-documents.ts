@@ -10,7 +10,7 @@ import {
   type StoredSchema,
 } from "@samsa/registry/values";
 import { parseExactJson } from "@samsa/values";
-import type { Document } from "../documents.ts";
+import type { DecodedDocument } from "../documents.ts";
 import type { RegistryFormatName } from "../row-format.ts";
 import type { SchemaRegistry } from "./schema-registry.ts";
 
@@ -46,7 +46,11 @@ export function readingOf(stored: StoredSchema, indexes?: readonly number[]): Re
 }
 
 /** Throws if the schema is not loaded, or if the bytes are invalid. */
-export function schemaDocument(registry: SchemaRegistry, bytes: Buffer, origin: RecordOrigin | undefined): Document {
+export function schemaDocument(
+  registry: SchemaRegistry,
+  bytes: Buffer,
+  origin: RecordOrigin | undefined,
+): DecodedDocument {
   const { key, rest, data } = readSchemaPrefix(bytes, origin);
   const stored = registry.get(key);
   const { schemaType } = stored.source;
@@ -56,11 +60,11 @@ export function schemaDocument(registry: SchemaRegistry, bytes: Buffer, origin: 
 }
 
 /** For bytes of an unknown format. Undefined if they are not a value of a schema in the registry. */
-export async function guessedDocument(
+export async function detectDocument(
   registry: SchemaRegistry,
   bytes: Buffer,
   origin: RecordOrigin | undefined,
-): Promise<(Document & { readonly format: RegistryFormatName }) | undefined> {
+): Promise<(DecodedDocument & { readonly format: RegistryFormatName }) | undefined> {
   try {
     const { key } = readSchemaPrefix(bytes, origin);
     // Small numbers of the format KAFKA begin like this.

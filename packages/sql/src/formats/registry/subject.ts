@@ -2,11 +2,13 @@
  * The keys or the values of a topic whose schemas are in the registry. Each record names its own schema. Written
  * records have the newest one, or that of KEY_SCHEMA_ID or VALUE_SCHEMA_ID.
  */
+
 import type { RecordOrigin } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
 import { readSchemaPrefix, Slab, type StoredSchema, schemaWriterOf } from "@samsa/registry/values";
 import type { Row } from "../../values/sql-value.ts";
-import { type Document, declaredWith, documentReader, oncePerType } from "../documents.ts";
+import { type DecodedDocument, documentReader, memoizeByType, withHeaderTypes } from "../documents.ts";
 import { jsonFormat } from "../json.ts";
 import type { FormatColumn, FormatSettings, ReadOptions, RegistryFormatName, RowFormat } from "../row-format.ts";
 import { typedWriter } from "../typed/typed-writers.ts";
@@ -64,7 +66,7 @@ export class Subject {
       this.#write = (row: Row, from, report) =>
         !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from, report), prefix, slab);
     } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = messageOf(error);
       throw new Error(`The columns do not fit the schema of ${this.name}: ${reason}.`);
     }
   }
@@ -79,7 +81,7 @@ export class Subject {
     }
   }
 
-  documentOf(bytes: Buffer, origin: RecordOrigin | undefined): Document {
+  documentOf(bytes: Buffer, origin: RecordOrigin | undefined): DecodedDocument {
     return schemaDocument(this.registry, bytes, origin);
   }
 
@@ -102,8 +104,8 @@ export class Subject {
 
   /** JSON can be read without its schema, which only adds units and encodings. */
   #jsonReader(columns: readonly FormatColumn[], isWrapped: boolean, options: ReadOptions): RowFormat["decode"] {
-    const formatFor = oncePerType((type) =>
-      jsonFormat(columns, isWrapped, { ...options, written: declaredWith(type, options.written) }),
+    const formatFor = memoizeByType((type) =>
+      jsonFormat(columns, isWrapped, { ...options, written: withHeaderTypes(type, options.written) }),
     );
     const typeOf = (key: number | string): AnnotatedType | undefined => {
       try {

@@ -1,7 +1,7 @@
 /** Converts plain values whose type is known, from a schema or from the header `samsa.types`, to column values. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { decoder, fieldOf, isPlainObject, Misfit, MisfitError, mismatch, orThrow, type Type } from "@samsa/values";
-import { type Conversion, castOf, castOfPlain, unchanged } from "../../values/casts.ts";
+import { type Conversion, castOf, castOfPlain, identityConversion } from "../../values/casts.ts";
 import { type SqlType, type StructField, typeText, varchar } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { alignedType, fieldsOfColumns } from "./aligned-types.ts";
@@ -14,14 +14,14 @@ export type PlainReader = (plain: unknown) => SqlValue;
 export type ColumnsReader = (plain: unknown, row: SqlValue[], from: number) => void;
 
 /** Replaces the reader of the column with this index. */
-export type Guard = (read: PlainReader, index: number) => PlainReader;
+export type ColumnReaderWrapper = (read: PlainReader, index: number) => PlainReader;
 
 /** `path` names the value in errors. */
 export function typedReader(written: AnnotatedType, column: SqlType, path: string): PlainReader {
   const from = alignedType(written, column);
   const exact = exactType(from, column);
   const decode = decoder(from, typeOfSql(exact));
-  const finish = castOf(exact, column, lastStep) ?? unchanged;
+  const finish = castOf(exact, column, lastStep) ?? identityConversion;
   return (plain) => {
     if (plain === null || plain === undefined) return null;
     const decoded = decode(plain);
@@ -38,7 +38,7 @@ export function typedReader(written: AnnotatedType, column: SqlType, path: strin
 export function typedColumnsReader(
   written: AnnotatedType,
   columns: readonly StructField[],
-  guard: Guard = (read) => read,
+  guard: ColumnReaderWrapper = (read) => read,
 ): ColumnsReader {
   const fields = fieldsOfColumns(written.kind === "struct" ? written.fields : [], columns);
   const readers = columns.map(({ name, type }, index) => {

@@ -5,7 +5,7 @@
 import type { World } from "@samsa/env";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type AggregateFunction, typedAggregate } from "../sql-function.ts";
-import { countOf } from "./constants.ts";
+import { countArgumentOf } from "./constants.ts";
 
 type Arrival = readonly [number: number, value: SqlValue];
 
@@ -38,7 +38,7 @@ export function offsetFunctions({ clock }: Pick<World, "clock">): readonly Aggre
         parameters,
         isList ? "ARRAY<T>" : "T",
         (_, constants) => {
-          const count = isList ? countOf(constants[0]) : 1;
+          const count = isList ? countArgumentOf(constants[0]) : 1;
           const ignoresNull = constants[isList ? 1 : 0] !== false;
           return {
             initial: (): readonly Arrival[] => [],

@@ -3,7 +3,7 @@ import { compareValues } from "../../values/comparing.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type AggregateFunction, aggregate, typedAggregate } from "../sql-function.ts";
-import { countOf } from "./constants.ts";
+import { countArgumentOf } from "./constants.ts";
 
 const orderedTypes = ["INT", "BIGINT", "DOUBLE", "DECIMAL", "VARCHAR", "BYTES", "DATE", "TIME", "TIMESTAMP"];
 
@@ -49,7 +49,7 @@ const tops: readonly AggregateFunction[] = Array.from({ length: otherColumnsMax 
     (types) => ({ kind: "ARRAY", items: topItem(types.slice(0, -1)) }),
     ({ arguments: [type] }, [constant]) => {
       refuseUnordered("TOPK", type);
-      const count = countOf(constant);
+      const count = countArgumentOf(constant);
       const keyOf = others === 0 ? itself : firstField;
       return {
         initial: (): Row => [],
@@ -83,7 +83,7 @@ const topDistinct = typedAggregate(
   "ARRAY<T>",
   ({ arguments: [type] }, [constant]) => {
     refuseUnordered("TOPKDISTINCT", type);
-    const count = countOf(constant);
+    const count = countArgumentOf(constant);
     const add = (top: Row, value: SqlValue) => {
       const isThere = value === null || top.some((other) => compareValues(other, value) === 0);
       return isThere ? top : withValue(top, value, count, itself);
@@ -94,7 +94,7 @@ const topDistinct = typedAggregate(
   { description: "The greatest distinct values in descending order.", constantParameters: 1 },
 );
 
-export const extremeFunctions: readonly AggregateFunction[] = [
+export const minMaxFunctions: readonly AggregateFunction[] = [
   ...extreme("MAX", 1, "The greatest value."),
   ...extreme("MIN", -1, "The smallest value."),
   ...tops,

@@ -21,7 +21,7 @@ export const arrayFunctions: readonly SqlFunction[] = [
     "ARRAY_CONTAINS",
     ["ARRAY<T>", "T"],
     "BOOLEAN",
-    (items: Items | null, wanted: SqlValue) => items?.some((item) => isSameValue(item, wanted)) ?? false,
+    (items: Items | null, searched: SqlValue) => items?.some((item) => isSameValue(item, searched)) ?? false,
     { description: "Whether the array contains the value.", takesNull },
   ),
   scalar(
@@ -101,14 +101,14 @@ export const arrayFunctions: readonly SqlFunction[] = [
     "ELT",
     ["INT", "VARCHAR..."],
     "VARCHAR",
-    (place: number | null, ...texts: (string | null)[]) => texts[(place ?? 0) - 1] ?? null,
+    (position: number | null, ...texts: (string | null)[]) => texts[(position ?? 0) - 1] ?? null,
     { description: "The argument at that position; positions start at 1.", takesNull },
   ),
   scalar(
     "FIELD",
     ["VARCHAR", "VARCHAR..."],
     "INT",
-    (wanted: string | null, ...texts: (string | null)[]) => (wanted === null ? 0 : texts.indexOf(wanted) + 1),
+    (searched: string | null, ...texts: (string | null)[]) => (searched === null ? 0 : texts.indexOf(searched) + 1),
     { description: "The position of the first argument among the others, or 0.", takesNull },
   ),
 ];

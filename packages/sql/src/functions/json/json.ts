@@ -61,9 +61,9 @@ function extractField(): (text: string, path: string) => string | null {
 function contains(type: SqlType | undefined): (text: string | null, value: SqlValue) => boolean {
   const isNumber = type !== undefined && ["INT", "BIGINT", "DOUBLE", "DECIMAL"].includes(type.kind);
   return (text, value) => {
-    const wanted = type === undefined ? "null" : valueJson(value, type);
+    const searched = type === undefined ? "null" : valueJson(value, type);
     const found = text === null ? undefined : itemsOf(readJson(text) ?? "");
-    return found?.some((item) => compactJson(item) === wanted || (isNumber && isSameNumber(item, wanted))) ?? false;
+    return found?.some((item) => compactJson(item) === searched || (isNumber && isSameNumber(item, searched))) ?? false;
   };
 }
 

@@ -4,13 +4,13 @@ import { type SqlFunction, scalar } from "../sql-function.ts";
 /** The replacements of upper case letters, lower case letters, digits and all other characters. NULL keeps them. */
 type Masks = readonly (string | null)[];
 
-const usualMasks: Masks = ["X", "x", "n", "-"];
+const defaultMasks: Masks = ["X", "x", "n", "-"];
 
 const masksText =
   "The last four arguments replace upper case letters, lower case letters, digits and other characters; NULL keeps them.";
 
 export const maskFunctions: readonly SqlFunction[] = [
-  scalar("MASK", ["VARCHAR"], "VARCHAR", (text: string) => mask(text, usualMasks), {
+  scalar("MASK", ["VARCHAR"], "VARCHAR", (text: string) => mask(text, defaultMasks), {
     description:
       "Masks each character: upper case letters with X, lower case letters with x, digits with n, and others with a hyphen.",
   }),
@@ -45,7 +45,7 @@ function partly(
   const checked = (text: string | null, count: number | null, ...masks: Masks) => {
     if (text === null || count === null) return null;
     if (count < 0) throw new Error(`${name} does not accept the negative number ${count}.`);
-    return evaluate(text, count, masks.length === 0 ? usualMasks : masks);
+    return evaluate(text, count, masks.length === 0 ? defaultMasks : masks);
   };
   const masks = ["VARCHAR", "VARCHAR", "VARCHAR", "VARCHAR"];
   return [

@@ -20,13 +20,13 @@ export const textFunctions: readonly SqlFunction[] = [
   scalar("INITCAP", ["VARCHAR"], "VARCHAR", capitalizeWords, {
     description: "Converts the first letter of each word to upper case, and all others to lower case.",
   }),
-  scalar("INSTR", ["VARCHAR", "VARCHAR"], "INT", placeOf, {
+  scalar("INSTR", ["VARCHAR", "VARCHAR"], "INT", positionOf, {
     description: "The position of the second text in the first. Positions start at 1, and 0 means not found.",
   }),
-  scalar("INSTR", ["VARCHAR", "VARCHAR", "INT"], "INT", placeOf, {
+  scalar("INSTR", ["VARCHAR", "VARCHAR", "INT"], "INT", positionOf, {
     description: "The search starts at this position. A negative one counts from the end and searches backwards.",
   }),
-  scalar("INSTR", ["VARCHAR", "VARCHAR", "INT", "INT"], "INT", placeOf, {
+  scalar("INSTR", ["VARCHAR", "VARCHAR", "INT", "INT"], "INT", positionOf, {
     description: "The last argument selects one of several occurrences.",
   }),
   scalar("LCASE", ["VARCHAR"], "VARCHAR", (text: string) => text.toLowerCase(), {
@@ -72,13 +72,13 @@ function capitalizeWords(text: string): string {
   return text.toLowerCase().replaceAll(/(?<=^|\s)\S/gu, (letter) => letter.toUpperCase());
 }
 
-function placeOf(text: string, wanted: string, position = 1, occurrence = 1): number {
+function positionOf(text: string, searched: string, position = 1, occurrence = 1): number {
   const isBackwards = position < 0;
   let at = isBackwards ? text.length + position : Math.max(position - 1, 0);
   if (occurrence < 1) return 0;
   for (let found = 1; ; found++) {
     if (at < 0) return 0;
-    at = isBackwards ? text.lastIndexOf(wanted, at) : text.indexOf(wanted, at);
+    at = isBackwards ? text.lastIndexOf(searched, at) : text.indexOf(searched, at);
     if (at === -1 || found === occurrence) return at + 1;
     at += isBackwards ? -1 : 1;
     // An empty text would match at the end forever.

@@ -10,7 +10,7 @@ import type { Expression } from "../expression-tree.ts";
 import { printName, printProperties, readProperties } from "../names.ts";
 import { printExpressions } from "../print-expression.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, Property, WithoutPlace } from "../tree.ts";
+import type { Name, Node, Property, WithoutRange } from "../tree.ts";
 import { readSourceKind, type SourceKind } from "./create-source.ts";
 import { printColumnNames, readColumnNames, readValues } from "./insert.ts";
 
@@ -32,7 +32,7 @@ export interface AssertSource extends Node {
 }
 
 /** Parses what follows ASSERT; returns undefined if it is none of these statements. */
-export function takeAssertContent(reader: TokenReader): WithoutPlace<AssertValues | AssertSource> | undefined {
+export function takeAssertContent(reader: TokenReader): WithoutRange<AssertValues | AssertSource> | undefined {
   const isDeletion = reader.takeWord("NULL", "VALUES");
   if (isDeletion || reader.takeWord("VALUES")) {
     const source = reader.readName();

@@ -6,7 +6,7 @@
  */
 import { printProperties, printText, readProperties, readTopic } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Node, Property, TextLiteral, WithoutPlace } from "../tree.ts";
+import type { Node, Property, TextLiteral, WithoutRange } from "../tree.ts";
 import { type Duration, printDuration, readDuration } from "../windows.ts";
 
 export interface AssertTopic extends Node {
@@ -26,7 +26,7 @@ export interface AssertSchema extends Node {
 }
 
 /** Parses what follows ASSERT. */
-export function readAssertExistence(reader: TokenReader): WithoutPlace<AssertTopic | AssertSchema> {
+export function readAssertExistence(reader: TokenReader): WithoutRange<AssertTopic | AssertSchema> {
   const isNegated = reader.takeWord("NOT", "EXISTS");
   if (reader.takeWord("TOPIC")) {
     const topic = readTopic(reader);

@@ -7,7 +7,7 @@
 import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../columns.ts";
 import { printName } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, WithoutPlace } from "../tree.ts";
+import type { Name, Node, WithoutRange } from "../tree.ts";
 import { readSourceKind, type SourceKind } from "./create-source.ts";
 
 export interface AlterSource extends Node {
@@ -26,7 +26,7 @@ export interface DropSource extends Node {
 }
 
 /** Parses what follows ALTER. */
-export function readAlterSource(reader: TokenReader): WithoutPlace<AlterSource> {
+export function readAlterSource(reader: TokenReader): WithoutRange<AlterSource> {
   const kind = readSourceKind(reader);
   const name = reader.readName();
   const addedColumns = reader.list(() => {
@@ -43,7 +43,7 @@ export function printAlterSource({ kind, name, addedColumns }: AlterSource): str
 }
 
 /** Parses what follows DROP. */
-export function readDropSource(reader: TokenReader): WithoutPlace<DropSource> {
+export function readDropSource(reader: TokenReader): WithoutRange<DropSource> {
   const kind = readSourceKind(reader);
   const isIfExists = reader.takeWord("IF", "EXISTS");
   const name = reader.readName();

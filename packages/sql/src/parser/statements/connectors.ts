@@ -6,7 +6,7 @@
  */
 import { printName, printProperties, readNameOrText, readProperties } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, Property, WithoutPlace } from "../tree.ts";
+import type { Name, Node, Property, WithoutRange } from "../tree.ts";
 
 export interface CreateConnector extends Node {
   readonly type: "create connector";
@@ -23,7 +23,7 @@ export interface DropConnector extends Node {
 }
 
 /** Parses what follows CREATE. */
-export function readCreateConnector(reader: TokenReader): WithoutPlace<CreateConnector> {
+export function readCreateConnector(reader: TokenReader): WithoutRange<CreateConnector> {
   const kind = reader.takeWord("SINK") ? "SINK" : "SOURCE";
   if (kind === "SOURCE") reader.expectWord("SOURCE");
   reader.expectWord("CONNECTOR");
@@ -38,7 +38,7 @@ export function printCreateConnector({ kind, isIfNotExists, name, properties }: 
 }
 
 /** Parses what follows DROP CONNECTOR. */
-export function readDropConnector(reader: TokenReader): WithoutPlace<DropConnector> {
+export function readDropConnector(reader: TokenReader): WithoutRange<DropConnector> {
   const isIfExists = reader.takeWord("IF", "EXISTS");
   return { type: "drop connector", isIfExists, name: readNameOrText(reader) };
 }

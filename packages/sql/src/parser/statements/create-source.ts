@@ -7,7 +7,7 @@ import { type ColumnDefinition, printColumnDefinitions, readColumnDefinitions } 
 import { printName, printProperties, readProperties } from "../names.ts";
 import { printSelect, readSelect, type Select } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, Property, WithoutPlace } from "../tree.ts";
+import type { Name, Node, Property, WithoutRange } from "../tree.ts";
 
 export interface CreateSource extends Node {
   readonly type: "create source";
@@ -31,7 +31,7 @@ export function readSourceKind(reader: TokenReader): SourceKind {
 }
 
 /** Parses what follows CREATE. */
-export function readCreateSource(reader: TokenReader): WithoutPlace<CreateSource> {
+export function readCreateSource(reader: TokenReader): WithoutRange<CreateSource> {
   const isReplacing = reader.takeWord("OR", "REPLACE");
   const isReadOnly = reader.takeWord("SOURCE");
   const kind = readSourceKind(reader);

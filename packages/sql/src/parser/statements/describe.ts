@@ -6,7 +6,7 @@
  */
 import { printName, readNameOrText } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, WithoutPlace } from "../tree.ts";
+import type { Name, Node, WithoutRange } from "../tree.ts";
 
 export interface Describe extends Node {
   readonly type: "describe";
@@ -21,7 +21,7 @@ export interface DescribeOther extends Node {
 }
 
 /** Parses what follows DESCRIBE. */
-export function readDescribe(reader: TokenReader): WithoutPlace<Describe | DescribeOther> {
+export function readDescribe(reader: TokenReader): WithoutRange<Describe | DescribeOther> {
   for (const kind of ["FUNCTION", "CONNECTOR"] as const) {
     if (reader.takeWord(kind)) return { type: "describe other", kind, name: readNameOrText(reader) };
   }

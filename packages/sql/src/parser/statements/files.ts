@@ -4,7 +4,7 @@
  */
 import { printText, readText } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Node, TextLiteral, WithoutPlace } from "../tree.ts";
+import type { Node, TextLiteral, WithoutRange } from "../tree.ts";
 
 export interface RunScript extends Node {
   readonly type: "run script";
@@ -17,13 +17,13 @@ export interface Spool extends Node {
 }
 
 /** Parses what follows RUN. */
-export function readRunScript(reader: TokenReader): WithoutPlace<RunScript> {
+export function readRunScript(reader: TokenReader): WithoutRange<RunScript> {
   reader.expectWord("SCRIPT");
   return { type: "run script", path: readText(reader) };
 }
 
 /** Parses what follows SPOOL. */
-export function readSpool(reader: TokenReader): WithoutPlace<Spool> {
+export function readSpool(reader: TokenReader): WithoutRange<Spool> {
   return { type: "spool", path: reader.takeWord("OFF") ? "OFF" : readText(reader) };
 }
 

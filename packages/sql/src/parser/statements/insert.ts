@@ -10,7 +10,7 @@ import { printName, printProperties, readProperties } from "../names.ts";
 import { printExpressions } from "../print-expression.ts";
 import { printSelect, readSelect, type Select } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, Property, WithoutPlace } from "../tree.ts";
+import type { Name, Node, Property, WithoutRange } from "../tree.ts";
 
 export interface InsertSelect extends Node {
   readonly type: "insert select";
@@ -28,7 +28,7 @@ export interface InsertValues extends Node {
 }
 
 /** Parses what follows INSERT. */
-export function readInsert(reader: TokenReader): WithoutPlace<InsertSelect | InsertValues> {
+export function readInsert(reader: TokenReader): WithoutRange<InsertSelect | InsertValues> {
   reader.expectWord("INTO");
   const into = reader.readName();
   const properties = readProperties(reader);

@@ -2,7 +2,7 @@
 import { printText, readTopic } from "../names.ts";
 import { takeLimit } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Node, TextLiteral, WithoutPlace } from "../tree.ts";
+import type { Node, TextLiteral, WithoutRange } from "../tree.ts";
 
 export interface PrintTopic extends Node {
   readonly type: "print topic";
@@ -14,7 +14,7 @@ export interface PrintTopic extends Node {
 }
 
 /** Parses what follows PRINT. */
-export function readPrintTopic(reader: TokenReader): WithoutPlace<PrintTopic> {
+export function readPrintTopic(reader: TokenReader): WithoutRange<PrintTopic> {
   const topic = readTopic(reader);
   const isFromBeginning = reader.takeWord("FROM", "BEGINNING");
   const isSampled = reader.takeWord("INTERVAL") || reader.takeWord("SAMPLE");

@@ -1,7 +1,7 @@
 /** Controls running queries: `TERMINATE | PAUSE | RESUME id | ALL`. */
 import { printName } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, WithoutPlace } from "../tree.ts";
+import type { Name, Node, WithoutRange } from "../tree.ts";
 
 export interface ControlQuery extends Node {
   readonly type: "control query";
@@ -12,7 +12,7 @@ export interface ControlQuery extends Node {
 export type ControlAction = "TERMINATE" | "PAUSE" | "RESUME";
 
 /** Parses what follows the action. */
-export function readControlQuery(reader: TokenReader, action: ControlAction): WithoutPlace<ControlQuery> {
+export function readControlQuery(reader: TokenReader, action: ControlAction): WithoutRange<ControlQuery> {
   return { type: "control query", action, query: reader.takeWord("ALL") ? "ALL" : reader.readName() };
 }
 

@@ -6,7 +6,7 @@
  */
 import { printName, printText, readText } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, TextLiteral, WithoutPlace } from "../tree.ts";
+import type { Name, Node, TextLiteral, WithoutRange } from "../tree.ts";
 
 export interface SetProperty extends Node {
   readonly type: "set";
@@ -32,7 +32,7 @@ export interface UndefineVariable extends Node {
 }
 
 /** Parses what follows SET or ALTER SYSTEM. */
-export function readSet(reader: TokenReader, scope: SetProperty["scope"]): WithoutPlace<SetProperty> {
+export function readSet(reader: TokenReader, scope: SetProperty["scope"]): WithoutRange<SetProperty> {
   const name = readText(reader);
   reader.expectSymbol("=");
   return { type: "set", scope, name, value: readText(reader) };
@@ -43,7 +43,7 @@ export function printSet({ scope, name, value }: SetProperty): string {
 }
 
 /** Parses what follows DEFINE. */
-export function readDefine(reader: TokenReader): WithoutPlace<DefineVariable> {
+export function readDefine(reader: TokenReader): WithoutRange<DefineVariable> {
   const name = reader.readName();
   reader.expectSymbol("=");
   return { type: "define", name, value: readText(reader) };

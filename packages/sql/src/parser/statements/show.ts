@@ -1,6 +1,6 @@
 /** Lists objects: `SHOW | LIST [ALL] TOPICS [EXTENDED]`, and the same for streams, tables and others. */
 import type { TokenReader } from "../token-reader.ts";
-import type { Node, WithoutPlace } from "../tree.ts";
+import type { Node, WithoutRange } from "../tree.ts";
 
 export interface Show extends Node {
   readonly type: "show";
@@ -26,7 +26,7 @@ const shown = [
 ] as const;
 
 /** Parses what follows SHOW or LIST. */
-export function readShow(reader: TokenReader): WithoutPlace<Show> {
+export function readShow(reader: TokenReader): WithoutRange<Show> {
   const isAll = reader.takeWord("ALL");
   const what =
     (isAll ? (["TOPICS"] as const) : shown).find((words) => {

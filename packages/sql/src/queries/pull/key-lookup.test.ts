@@ -7,7 +7,7 @@ import { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import { parseStatements } from "../../parser/read-statements.ts";
 import type { Source } from "../../sources/source.ts";
 import { bigint, int, varchar } from "../../values/sql-type.ts";
-import { namedKeys, requireKeys } from "./key-lookup.ts";
+import { lookupKeysOf, requireKeys } from "./key-lookup.ts";
 
 const source: Source = {
   name: "T",
@@ -28,7 +28,7 @@ const context = planContext(catalogue, new FunctionRegistry([], []));
 function keysIn(where: string): string[] | undefined {
   const [select] = parseStatements(`SELECT * FROM t AS x WHERE ${where};`);
   assert(select?.type === "select");
-  return namedKeys(select, context)?.map(({ condition }) => condition);
+  return lookupKeysOf(select, context)?.map(({ condition }) => condition);
 }
 
 test("a pull query looks up keys for = and IN, also when WHERE has other conditions", () => {

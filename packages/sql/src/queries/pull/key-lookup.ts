@@ -3,7 +3,7 @@ import type { Expression } from "../../parser/expression-tree.ts";
 import { printName } from "../../parser/names.ts";
 import { printExpression } from "../../parser/print-expression.ts";
 import type { Select } from "../../parser/select.ts";
-import { computed, type PlanContext } from "../../plan/plan-context.ts";
+import { type PlanContext, planExpression } from "../../plan/plan-context.ts";
 import { relationOf } from "../../plan/read-source.ts";
 import { findColumn, type Relation } from "../../plan/relation.ts";
 import { scopeOf } from "../../plan/stage.ts";
@@ -11,7 +11,7 @@ import { Refusal } from "../../refusal.ts";
 import { castOf } from "../../values/casts.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 
-export interface NamedKey {
+export interface LookupKey {
   /** The values of the key columns. */
   readonly values: Row;
   /** An SQL condition that only this key satisfies. */
@@ -22,11 +22,11 @@ export interface NamedKey {
 const namedKeysMax = 1000;
 
 /** Returns undefined if WHERE does not restrict the keys. */
-export function namedKeys({ from, joins, where }: Select, context: PlanContext): readonly NamedKey[] | undefined {
+export function lookupKeysOf({ from, joins, where }: Select, context: PlanContext): readonly LookupKey[] | undefined {
   if (joins.length > 0 || where === undefined) return undefined;
   const relation = relationOf(context.source(from.name), (from.alias ?? from.name).name);
   const conditions = conditionsOf(where);
-  let keys: readonly NamedKey[] = [{ values: [], condition: "" }];
+  let keys: readonly LookupKey[] = [{ values: [], condition: "" }];
   for (const [index, { isKey }] of relation.columns.entries()) {
     if (!isKey) continue;
     const values = conditions.flatMap((condition) => namedValues(condition, index, relation, context) ?? [])[0];
@@ -40,7 +40,7 @@ export function namedKeys({ from, joins, where }: Select, context: PlanContext):
 export function requireKeys(select: Select, context: PlanContext): void {
   const sources = [select.from, ...select.joins.map(({ source }) => source)];
   const table = sources.find(({ name }) => context.source(name).kind === "TABLE");
-  if (table === undefined || namedKeys(select, context) !== undefined) return;
+  if (table === undefined || lookupKeysOf(select, context) !== undefined) return;
   const { from, joins, where } = select;
   const relation = relationOf(context.source(from.name), (from.alias ?? from.name).name);
   if (joins.length === 0 && where !== undefined && relation.keys.length === 1 && limitsKey(where, relation)) return;
@@ -62,7 +62,7 @@ function limitsKey(condition: Expression, relation: Relation): boolean {
   return isBound && ["<", "<=", "=", ">=", ">"].includes(operator);
 }
 
-function joined(one: NamedKey, other: NamedKey): NamedKey {
+function joined(one: LookupKey, other: LookupKey): LookupKey {
   const conditions = [one.condition, other.condition].filter((condition) => condition !== "");
   return { values: [...one.values, ...other.values], condition: conditions.join(" AND ") };
 }
@@ -82,7 +82,7 @@ function namedValues(
   column: number,
   relation: Relation,
   context: PlanContext,
-): [NamedKey[]] | undefined {
+): [LookupKey[]] | undefined {
   const isColumn = (node: Expression): boolean => node.type === "column" && findColumn(relation, node) === column;
   const listed = (): readonly Expression[] => {
     if (condition.type === "in") return isColumn(condition.value) ? condition.list : [];
@@ -94,11 +94,11 @@ function namedValues(
   const { name, type } = relation.columns[column] ?? {};
   if (literals.length === 0 || name === undefined || type === undefined || !literals.every(isLiteral)) return undefined;
   const scope = scopeOf(relation);
-  const check = computed(condition, scope, context);
-  const found = new Map<SqlValue, NamedKey>();
+  const check = planExpression(condition, scope, context);
+  const found = new Map<SqlValue, LookupKey>();
   for (const literal of literals) {
     if (literal.type === "null") continue;
-    const { type: from, evaluate } = computed(literal, scope, context);
+    const { type: from, evaluate } = planExpression(literal, scope, context);
     const convert = castOf(from, type);
     // A number matches several texts: 5 equals '5' and '05'.
     if (convert === undefined || (type.kind === "VARCHAR" && from.kind !== "VARCHAR")) return undefined;

@@ -3,17 +3,17 @@ import type { ProcessingLog } from "../../graph/graph-context.ts";
 import type { PlannedPull } from "../../plan/plan-pull.ts";
 import { compareValues } from "../../values/comparing.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { type AtRest, keptRowsMax, type RowBatches, rowsAtRest } from "./rows-at-rest.ts";
+import { bufferedRowsMax, executePullStep, type PullContext, type RowBatches } from "./execute-step.ts";
 
 export async function* pullRows(
   plan: PlannedPull,
-  read: AtRest["read"],
+  read: PullContext["read"],
   log: ProcessingLog,
 ): AsyncGenerator<Row, void, undefined> {
   const { step, orders, shownColumns, limit = Number.POSITIVE_INFINITY } = plan;
   if (limit === 0) return;
   let count = 0;
-  const batches = rowsAtRest(step, { read, log });
+  const batches = executePullStep(step, { read, log });
   for await (const rows of orders.length === 0 ? batches : sorted(batches, plan))
     for (const row of rows) {
       yield row.length === shownColumns ? row : row.slice(0, shownColumns);
@@ -25,8 +25,8 @@ async function* sorted(batches: RowBatches, plan: PlannedPull): RowBatches {
   const all: Row[] = [];
   for await (const rows of batches) {
     for (const row of rows) all.push(row);
-    if (all.length > keptRowsMax)
-      throw new Error(`ORDER BY would sort more than ${keptRowsMax} rows. Reduce them with WHERE.`);
+    if (all.length > bufferedRowsMax)
+      throw new Error(`ORDER BY would sort more than ${bufferedRowsMax} rows. Reduce them with WHERE.`);
   }
   yield all.sort((one, other) => compareRows(one, other, plan));
 }

@@ -1,14 +1,15 @@
 /** The current rows of a stream or table, from all its records. */
+import { messageOf } from "@samsa/env";
 import { bufferOf } from "@samsa/values";
 import type { Key } from "../../graph/flow.ts";
-import { type ProcessingLog, reasonOf } from "../../graph/graph-context.ts";
+import type { ProcessingLog } from "../../graph/graph-context.ts";
 import { keyBytes, prepareSchemas, type RecordHeader } from "../../graph/row-reader.ts";
-import { type Change, isTruncated, type Position, SourceChanges } from "../../graph/source-changes.ts";
-import { hasForeignKeys, sourceKeys } from "../../graph/source-keys.ts";
+import { isTruncated, type Position, type RowChange, SourceChanges } from "../../graph/source-changes.ts";
+import { hasIrreproducibleKeys, sourceKeys } from "../../graph/source-keys.ts";
 import type { Read } from "../../plan/steps.ts";
 import type { Source } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { keptRowsMax, type RowBatches } from "./rows-at-rest.ts";
+import { bufferedRowsMax, type RowBatches } from "./execute-step.ts";
 
 export interface StoredRecord {
   readonly key: Buffer | null;
@@ -27,7 +28,7 @@ const batchMax = 500;
 /** For a table, returns only the latest row of each key, without deleted ones. */
 export async function* rowsOfRecords(step: Read, records: Batches, log: ProcessingLog): RowBatches {
   const { source } = step;
-  if (source.kind === "TABLE" && hasForeignKeys(source)) {
+  if (source.kind === "TABLE" && hasIrreproducibleKeys(source)) {
     yield* inBatches(await latestRows(step, records, log));
     return;
   }
@@ -46,7 +47,7 @@ function changeReader(
   step: Read,
   log: ProcessingLog,
   previous?: (key: Key) => Row | undefined,
-): (batch: readonly StoredRecord[], apply: (change: Change, position: Position) => void) => Promise<void> {
+): (batch: readonly StoredRecord[], apply: (change: RowChange, position: Position) => void) => Promise<void> {
   const changes = new SourceChanges(step, log);
   const keys = keyBytes(step.source.window);
   return async (batch, apply) => {
@@ -59,7 +60,7 @@ function changeReader(
       try {
         key = stored.key === null ? null : keys.decode(stored.key);
       } catch (error) {
-        log({ doing: `reading a record of ${step.source.topic}`, reason: reasonOf(error) });
+        log({ doing: `reading a record of ${step.source.topic}`, reason: messageOf(error) });
         continue;
       }
       const timeMs = changes.timeOf({ key, value, timestamp, headers });
@@ -108,8 +109,10 @@ function update<Item>(latest: Map<string, Item>, key: string, item: Item | null,
   // Deleting the key first keeps the rows in the order of their latest update.
   latest.delete(key);
   if (item !== null) latest.set(key, item);
-  if (latest.size > keptRowsMax)
-    throw new Error(`${name} has more than ${keptRowsMax} rows, which is the limit for a pull query that reads all.`);
+  if (latest.size > bufferedRowsMax)
+    throw new Error(
+      `${name} has more than ${bufferedRowsMax} rows, which is the limit for a pull query that reads all.`,
+    );
 }
 
 function* inBatches<Item>(items: readonly Item[]): Generator<readonly Item[], void, undefined> {

@@ -1,6 +1,6 @@
 /** The current rows of a stream or table: from the store of the query that writes the table, or else from the topic. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { evaluated, type ProcessingLog } from "../../graph/graph-context.ts";
+import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts";
 import { rowReader } from "../../graph/row-reader.ts";
 import { expressionsOf, type Select } from "../../parser/select.ts";
 import { visit } from "../../parser/visit.ts";
@@ -9,10 +9,15 @@ import type { Read } from "../../plan/steps.ts";
 import type { Row } from "../../values/sql-value.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { topicRecords } from "../topic-records.ts";
-import { type AskForKey, type AskServer, keyAsker, recordPlaces } from "./ask-server.ts";
-import { type NamedKey, namedKeys } from "./key-lookup.ts";
+import type { PullContext, RowBatches } from "./execute-step.ts";
+import {
+  createRemoteKeyLookup,
+  type ForwardQuery,
+  type RemoteKeyLookup,
+  recordPositionColumns,
+} from "./forward-query.ts";
+import { type LookupKey, lookupKeysOf } from "./key-lookup.ts";
 import { rowsOfRecords } from "./record-rows.ts";
-import type { AtRest, RowBatches } from "./rows-at-rest.ts";
 import { storeOf } from "./store-rows.ts";
 
 /** Rows that are returned in one batch. */
@@ -27,37 +32,37 @@ interface TopicRowsOptions {
 export interface SourceRowsOptions extends TopicRowsOptions {
   readonly queries: ReadonlyMap<string, RunningQuery>;
   /** Undefined if other servers are not queried. */
-  readonly askServer: AskServer | undefined;
+  readonly forwardQuery: ForwardQuery | undefined;
 }
 
 /** Returns the function by which a pull query reads its sources. */
-export function sourceReader(select: Select, context: PlanContext, options: SourceRowsOptions): AtRest["read"] {
-  if (asksForPlaces(select)) return (step) => topicRows(step, options);
-  const { queries, askServer, signal } = options;
-  const keys = namedKeys(select, context);
-  const askForKey = askServer && keyAsker(askServer, signal);
-  return (step) => sourceRows(step, { ...options, queries, keys, askForKey });
+export function sourceReader(select: Select, context: PlanContext, options: SourceRowsOptions): PullContext["read"] {
+  if (selectsRecordPosition(select)) return (step) => topicRows(step, options);
+  const { queries, forwardQuery, signal } = options;
+  const keys = lookupKeysOf(select, context);
+  const remoteKeyLookup = forwardQuery && createRemoteKeyLookup(forwardQuery, signal);
+  return (step) => sourceRows(step, { ...options, queries, keys, remoteKeyLookup });
 }
 
 /** Only the topic has the partition and offset of a row. */
-function asksForPlaces(select: Select): boolean {
-  let isAsked = false;
+function selectsRecordPosition(select: Select): boolean {
+  let isForwarded = false;
   for (const expression of expressionsOf(select))
     visit(expression, (part) => {
-      if (part.type === "column" && recordPlaces.has(part.name.name)) isAsked = true;
+      if (part.type === "column" && recordPositionColumns.has(part.name.name)) isForwarded = true;
       return undefined;
     });
-  return isAsked;
+  return isForwarded;
 }
 
-interface Wanted extends TopicRowsOptions {
+interface RowsRequest extends TopicRowsOptions {
   readonly queries: ReadonlyMap<string, RunningQuery>;
   /** The keys that the query needs; undefined for all. */
-  readonly keys: readonly NamedKey[] | undefined;
-  readonly askForKey: AskForKey | undefined;
+  readonly keys: readonly LookupKey[] | undefined;
+  readonly remoteKeyLookup: RemoteKeyLookup | undefined;
 }
 
-async function* sourceRows(step: Read, options: Wanted): RowBatches {
+async function* sourceRows(step: Read, options: RowsRequest): RowBatches {
   let hasBegun = false;
   try {
     for await (const rows of storedRows(step, options)) {
@@ -73,13 +78,13 @@ async function* sourceRows(step: Read, options: Wanted): RowBatches {
 }
 
 /** Throws a retriable KafkaError if the rows must be read from the topic. */
-async function* storedRows({ source, time }: Read, { queries, keys, askForKey, log }: Wanted): RowBatches {
+async function* storedRows({ source, time }: Read, { queries, keys, remoteKeyLookup, log }: RowsRequest): RowBatches {
   const store = storeOf(source, queries);
-  const rows = (keys && (await store.ofKeys(keys, askForKey))) ?? store.all();
+  const rows = (keys && (await store.ofKeys(keys, remoteKeyLookup))) ?? store.all();
   const { timeAt } = rowReader(source);
   let batch: Row[] = [];
   for await (const row of rows) {
-    const timeMs = time === undefined ? 0 : Number(evaluated(time, row, log) ?? -1);
+    const timeMs = time === undefined ? 0 : Number(evaluateOrLog(time, row, log) ?? -1);
     // Such a row is also skipped in the topic.
     if (timeMs < 0) continue;
     batch.push(time === undefined ? row : row.with(timeAt, timeMs));

@@ -7,17 +7,17 @@ import { rowsOf, fromBeginning as session, startNodeBed, until } from "../../../
 import { openService } from "../../service/open-service.ts";
 import type { SqlService } from "../../service/sql-service.ts";
 import { rowJson } from "../../values/json-text.ts";
-import type { AskServer } from "./ask-server.ts";
+import type { ForwardQuery } from "./forward-query.ts";
 
 const { brokers, kafka, directory } = await startNodeBed();
 
 /** Replaces HTTP: servers by endpoint, and the statements that were sent to them. */
 const servers = new Map<string, SqlService>();
-const asked: string[] = [];
+const forwarded: string[] = [];
 
-const askServer: AskServer = async function* ({ endpoint, body, signal }) {
+const forwardQuery: ForwardQuery = async function* ({ endpoint, body, signal }) {
   const { sql, properties } = JSON.parse(body);
-  asked.push(sql);
+  forwarded.push(sql);
   const server = servers.get(endpoint);
   assert(server !== undefined);
   const given = new Map(Object.entries<string>(properties));
@@ -34,7 +34,9 @@ const askServer: AskServer = async function* ({ endpoint, body, signal }) {
 async function open(name: string): Promise<SqlService> {
   const endpoint = `${name}:1`;
   const stateDirectory = join(directory, name);
-  const service = await openService({ brokers, stateDirectory, logger: silentLogger, endpoint, askServer });
+  // The first server has the deprecated name of the option.
+  const forwarding = servers.size === 0 ? { askServer: forwardQuery } : { forwardQuery };
+  const service = await openService({ brokers, stateDirectory, logger: silentLogger, endpoint, ...forwarding });
   servers.set(endpoint, service);
   return service;
 }
@@ -90,9 +92,9 @@ test("a pull query by key is served from the state stores through any server, wi
   assert.match(hours?.[0] ?? "", /^\["Bern",3600000,7200000,1,3600000\]$/);
   // Wait until each server has some of the tasks.
   await until(async () => {
-    asked.length = 0;
+    forwarded.length = 0;
     for (const city of cities) await rowsOf(first, `SELECT * FROM turnover WHERE city = '${city}';`);
-    return asked.length > 0 && asked.length < cities.length;
+    return forwarded.length > 0 && forwarded.length < cities.length;
   });
   await emptyTopics(["TURNOVER", "HOURS"]);
   for (const service of [first, second])
@@ -107,10 +109,10 @@ test("a pull query by key is served from the state stores through any server, wi
         );
       }
   const byKey = { ...session, properties: new Map([["ksql.query.pull.table.scan.enabled", "false"]]) };
-  const ask = (text: string) => first.query(text, byKey, { signal: new AbortController().signal });
-  await assert.rejects(ask("SELECT * FROM turnover;"), /reads all rows of TURNOVER/);
-  await ask("SELECT * FROM turnover WHERE city = 'Oslo';");
-  await ask("SELECT * FROM orders;");
+  const query = (text: string) => first.query(text, byKey, { signal: new AbortController().signal });
+  await assert.rejects(query("SELECT * FROM turnover;"), /reads all rows of TURNOVER/);
+  await query("SELECT * FROM turnover WHERE city = 'Oslo';");
+  await query("SELECT * FROM orders;");
   const bounded = "SELECT * FROM hours WHERE 'Oslo' = city AND WINDOWSTART > 3600000;";
   assert.deepEqual(await rowsOf(second, bounded), ['["Oslo",7200000,10800000,1]']);
   await Promise.all([first, second].map((service) => service[Symbol.asyncDispose]()));

@@ -1,15 +1,15 @@
 /** Reads the rows of a table from the stores of the query that writes it, and those on other servers from there. */
 import { KafkaError } from "@samsa/streams";
 import type { Key } from "../../graph/flow.ts";
-import type { KeptRows } from "../../graph/query-graph.ts";
+import type { MaterializedRows } from "../../graph/query-graph.ts";
 import type { Source } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import type { RunningQuery } from "../running/running-query.ts";
-import type { AskForKey } from "./ask-server.ts";
-import type { NamedKey } from "./key-lookup.ts";
+import type { RemoteKeyLookup } from "./forward-query.ts";
+import type { LookupKey } from "./key-lookup.ts";
 
 /** Keys that are requested from other servers, one after the other. For more keys the topic is faster. */
-const askedKeysMax = 100;
+const forwardedKeysMax = 100;
 
 /** Throws KafkaError REBALANCE_IN_PROGRESS if no query on this server writes the table. */
 export function storeOf(source: Source, queries: ReadonlyMap<string, RunningQuery>): TableStore {
@@ -24,9 +24,9 @@ type Rows = Pick<NonNullable<RunningQuery["application"]>, "read" | "hasRows" | 
 export class TableStore {
   readonly #source: Source;
   readonly #application: Rows;
-  readonly #rows: KeptRows;
+  readonly #rows: MaterializedRows;
 
-  constructor(source: Source, application: Rows, rows: KeptRows) {
+  constructor(source: Source, application: Rows, rows: MaterializedRows) {
     this.#source = source;
     this.#application = application;
     this.#rows = rows;
@@ -43,22 +43,22 @@ export class TableStore {
   }
 
   /** Returns undefined if only a full scan finds all rows. Rejects if no server responds for a key. */
-  async ofKeys(keys: readonly NamedKey[], ask: AskForKey | undefined): Promise<readonly Row[] | undefined> {
+  async ofKeys(keys: readonly LookupKey[], lookUp: RemoteKeyLookup | undefined): Promise<readonly Row[] | undefined> {
     const { keyOf, hasWindows } = this.#rows;
     if (keyOf === undefined) return undefined;
     const found: Row[] = [];
-    let asked = 0;
+    let forwarded = 0;
     for (const key of keys) {
       const bytes = keyOf(key.values);
       if (bytes === null) continue;
       // All windows of a key are in the same partition.
-      const place: Key = hasWindows ? { key: bytes, startMs: 0, endMs: 0 } : bytes;
+      const storeKey: Key = hasWindows ? { key: bytes, startMs: 0, endMs: 0 } : bytes;
       let rows: readonly Row[];
-      if (this.#application.hasRows(this.#rows.view, place)) rows = await this.#ofKey(bytes);
+      if (this.#application.hasRows(this.#rows.view, storeKey)) rows = await this.#ofKey(bytes);
       else {
-        const endpoint = this.#application.locate(this.#rows.view, place);
-        if (ask === undefined || endpoint === null || ++asked > askedKeysMax) throw elsewhere();
-        rows = await ask(this.#source, endpoint, key).catch(() => {
+        const endpoint = this.#application.locate(this.#rows.view, storeKey);
+        if (lookUp === undefined || endpoint === null || ++forwarded > forwardedKeysMax) throw elsewhere();
+        rows = await lookUp(this.#source, endpoint, key).catch(() => {
           throw elsewhere();
         });
       }

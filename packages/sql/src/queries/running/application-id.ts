@@ -10,4 +10,7 @@ export function applicationIdOf(prefix: string, queryId: string): string {
 }
 
 /** Group configs that delay the first assignment until more members have joined. */
-export const groupDelays: readonly string[] = ["streams.initial.rebalance.delay.ms", "streams.assignment.interval.ms"];
+export const groupDelayConfigs: readonly string[] = [
+  "streams.initial.rebalance.delay.ms",
+  "streams.assignment.interval.ms",
+];

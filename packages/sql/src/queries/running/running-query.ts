@@ -1,16 +1,15 @@
 /** A running persistent query: a streams application that is restarted after a failure. */
 import type { Kafka, KafkaOptions } from "@samsa/client";
-import type { Logger, Timer, World } from "@samsa/env";
+import { type Logger, messageOf, type Timer, type World } from "@samsa/env";
 import { type Application, type RunOptions, run, type TaskStatus } from "@samsa/streams";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { reasonOf } from "../../graph/graph-context.ts";
 import { type QueryGraph, queryGraph } from "../../graph/query-graph.ts";
-import { topicUseOf } from "../../people/authorship.ts";
-import type { JudgeAuthor, ReadRules } from "../../people/person.ts";
-import { readyToWrite } from "../../sources/ready-to-write.ts";
+import { fetchWriterSchemas } from "../../sources/ready-to-write.ts";
 import type { Source } from "../../sources/source.ts";
-import { applicationIdOf, groupDelays } from "./application-id.ts";
-import { QueryProblems } from "./query-problems.ts";
+import { topicUseOf } from "../../users/authorship.ts";
+import type { AclLoader, AuthorAuthorizer } from "../../users/user.ts";
+import { applicationIdOf, groupDelayConfigs } from "./application-id.ts";
+import { QueryErrorLog } from "./query-error-log.ts";
 import { runSettings } from "./run-settings.ts";
 
 export interface QueryEnvironment {
@@ -26,7 +25,7 @@ export interface QueryEnvironment {
   /** `host:port` at which other servers request rows from this one. */
   readonly endpoint: string | undefined;
   /** Undefined if this server does not run queries of authenticated users. */
-  readonly readRules: ReadRules | undefined;
+  readonly readRules: AclLoader | undefined;
 }
 
 export interface QueryFailure {
@@ -50,7 +49,7 @@ export class RunningQuery {
   /** The stream or table that the query writes to. */
   readonly target: Source;
   readonly graph: QueryGraph;
-  readonly problems: QueryProblems;
+  readonly problems: QueryErrorLog;
   readonly #environment: QueryEnvironment;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
@@ -64,7 +63,7 @@ export class RunningQuery {
     this.#query = query;
     this.target = target;
     this.#environment = environment;
-    this.problems = new QueryProblems(query.id, { clock: environment.world.clock, logger: environment.logger });
+    this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
     this.graph = queryGraph(query, target, this.problems.note);
     this.#work = before.then(() => this.#start());
   }
@@ -102,7 +101,7 @@ export class RunningQuery {
   }
 
   /** Stops the query if its author lacks a permission. It is retried like after any failure. */
-  judge(judge: JudgeAuthor): void {
+  judge(judge: AuthorAuthorizer): void {
     const application = this.#application;
     const refusal = this.#refusalBy(judge);
     if (application === undefined || refusal === undefined || this.#isClosed) return;
@@ -124,18 +123,18 @@ export class RunningQuery {
     });
   }
 
-  #refusalBy(judge: JudgeAuthor): string | undefined {
+  #refusalBy(judge: AuthorAuthorizer): string | undefined {
     const { author } = this.#query;
     return author && judge(author, topicUseOf(this.#query, this.target));
   }
 
   /** What is written has the newest schema of its topic. */
   async #readySchema(): Promise<void> {
-    if (this.#query.isKeeper !== true) await readyToWrite(this.target);
+    if (this.#query.isKeeper !== true) await fetchWriterSchemas(this.target);
   }
 
   /** Rejects if the author lacks a permission. */
-  async #requireRights(): Promise<void> {
+  async #requirePermissions(): Promise<void> {
     if (this.#query.author === undefined) return;
     const { admin, readRules } = this.#environment;
     if (readRules === undefined)
@@ -148,7 +147,7 @@ export class RunningQuery {
     if (this.#isClosed) return;
     const { logger, world } = this.#environment;
     try {
-      await this.#requireRights();
+      await this.#requirePermissions();
       await this.#readySchema();
       const options = this.#options();
       await this.#hurry(options.applicationId);
@@ -175,7 +174,7 @@ export class RunningQuery {
    */
   async #hurry(group: string): Promise<void> {
     const { admin, logger } = this.#environment;
-    const changes = groupDelays.map((delay) => ({ type: "group", name: group, set: { [delay]: "0" } }) as const);
+    const changes = groupDelayConfigs.map((delay) => ({ type: "group", name: group, set: { [delay]: "0" } }) as const);
     for (const { error } of await admin.admin().configs.alter(changes))
       if (error !== undefined) logger.debug(`${group} starts with a delay: ${error.message}`);
   }
@@ -201,7 +200,7 @@ export class RunningQuery {
     if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMsMax)
       this.#restartMs = restartMsMin;
     this.#application = undefined;
-    const reason = reasonOf(error);
+    const reason = messageOf(error);
     this.#failure = { reason, timeMs: clock.nowMs() };
     logger.error(`${this.#query.id} failed and restarts in ${this.#restartMs / 1000} s: ${reason}`);
     this.#restart = clock.setTimer(this.#restartMs, () => {

@@ -8,7 +8,7 @@ import type { SourceDescription } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { queryInfo } from "./query-info.ts";
 import { fieldInfos } from "./schema-info.ts";
-import { type TopicFigures, topicFigures } from "./topic-figures.ts";
+import { type TopicMetrics, topicMetrics } from "./topic-metrics.ts";
 
 export async function describeSources(
   sources: readonly Source[],
@@ -17,12 +17,12 @@ export async function describeSources(
 ): Promise<SourceDescription[]> {
   if (!isExtended) return sources.map((source) => describePlain(source, context));
   const { kafka, world } = context;
-  const figures = await topicFigures(
+  const metrics = await topicMetrics(
     kafka,
     world.clock,
     sources.map(({ topic }) => topic),
   );
-  return sources.map((source) => describeExtended(source, figures.get(source.topic), context));
+  return sources.map((source) => describeExtended(source, metrics.get(source.topic), context));
 }
 
 function describePlain(source: Source, context: IntrospectionContext): SourceDescription {
@@ -56,7 +56,7 @@ function statementOf(source: Source, catalogue: Catalogue): string {
 
 function describeExtended(
   source: Source,
-  figures: TopicFigures | undefined,
+  metrics: TopicMetrics | undefined,
   context: IntrospectionContext,
 ): SourceDescription {
   const { readers, writers } = queriesOf(source, context.state.catalogue);
@@ -64,17 +64,17 @@ function describeExtended(
   return {
     ...describePlain(source, context),
     extended: true,
-    partitions: figures?.partitions ?? 0,
-    replication: figures?.replicas ?? 0,
-    statistics: [figuresText(source, figures), ...queries.map((query) => lagText(query, context))].join("\n"),
+    partitions: metrics?.partitions ?? 0,
+    replication: metrics?.replicas ?? 0,
+    statistics: [metricsText(source, metrics), ...queries.map((query) => lagText(query, context))].join("\n"),
     errorStats: errorsText(queries, context),
   };
 }
 
 /** In ksqlDB's words, which scripts may parse. */
-function figuresText({ topic }: Source, figures: TopicFigures | undefined): string {
-  if (figures === undefined) return `The topic ${topic} no longer exists.`;
-  const { recordsPerSecond, records, lastMs } = figures;
+function metricsText({ topic }: Source, metrics: TopicMetrics | undefined): string {
+  if (metrics === undefined) return `The topic ${topic} no longer exists.`;
+  const { recordsPerSecond, records, lastMs } = metrics;
   const rate = recordsPerSecond.toFixed(2);
   return `messages-per-sec: ${rate}   total-messages: ${records}   last-message: ${timeText(lastMs)}`;
 }

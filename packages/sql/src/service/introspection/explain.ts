@@ -1,11 +1,11 @@
 /** EXPLAIN of a running query, by its id, or of a statement as if it were executed now. */
 import { Builder } from "@samsa/streams";
 import { applyStatement, isCatalogueStatement, planContext } from "../../catalogue/apply-statement.ts";
-import { queryCalled } from "../../catalogue/catalogue.ts";
+import { findQuery } from "../../catalogue/catalogue.ts";
 import { sourcesOf } from "../../catalogue/new-query.ts";
-import { startOf } from "../../catalogue/settings.ts";
+import { offsetResetOf } from "../../catalogue/settings.ts";
 import { buildGraph } from "../../graph/build-graph.ts";
-import { names } from "../../graph/graph-context.ts";
+import { processorNamer } from "../../graph/graph-context.ts";
 import { printStatement } from "../../parser/print-statement.ts";
 import type { Select } from "../../parser/select.ts";
 import type { Explain } from "../../parser/statement.ts";
@@ -22,7 +22,7 @@ import { schemaInfo } from "./schema-info.ts";
 /** Throws a Refusal if the statement is invalid, or has no query. */
 export function explain({ what }: Explain, context: IntrospectionContext): DescribedQuery {
   const { state, session } = context;
-  if (what.type === "query id") return describeQuery(queryCalled(what.id, state.catalogue), context);
+  if (what.type === "query id") return describeQuery(findQuery(what.id, state.catalogue), context);
   if (what.type === "select") return explainSelect(what, context);
   if (isCatalogueStatement(what)) {
     const { catalogue, queryId } = applyStatement(what, state.catalogue, state.applyOptions(session.properties));
@@ -44,7 +44,7 @@ function explainSelect(select: Select, { state, functions, session }: Introspect
     sources: [...new Set(sourcesOf(step).map(({ name }) => name))],
     sinks: [],
     // A pull query has no graph.
-    topology: isPush ? topologyOf(step, startOf(session.properties)) : "",
+    topology: isPush ? topologyOf(step, offsetResetOf(session.properties)) : "",
     executionPlan: printSteps(step),
     overriddenProperties: Object.fromEntries(session.properties),
     state: null,
@@ -56,6 +56,6 @@ function explainSelect(select: Select, { state, functions, session }: Introspect
 
 function topologyOf(step: Step, from: "earliest" | "latest"): string {
   const builder = new Builder();
-  buildGraph(step, { builder, keyFormat: { name: "JSON" }, from: () => from, log: () => {}, nameOf: names() });
+  buildGraph(step, { builder, keyFormat: { name: "JSON" }, from: () => from, log: () => {}, nameOf: processorNamer() });
   return builder.describe();
 }

@@ -1,5 +1,5 @@
 /** Read-only statements: SHOW, DESCRIBE and EXPLAIN. */
-import { sourceCalled } from "../../catalogue/catalogue.ts";
+import { findSource } from "../../catalogue/catalogue.ts";
 import type { Explain, Statement } from "../../parser/statement.ts";
 import type { Describe, DescribeOther } from "../../parser/statements/describe.ts";
 import type { Show } from "../../parser/statements/show.ts";
@@ -87,6 +87,6 @@ async function describe(statement: Describe, context: IntrospectionContext): Pro
       sourceDescriptions: await describeSources(sources, statement, context),
     };
   }
-  const [sourceDescription] = await describeSources([sourceCalled(what, context.state.catalogue)], statement, context);
+  const [sourceDescription] = await describeSources([findSource(what, context.state.catalogue)], statement, context);
   return { "@type": "sourceDescription", ...(sourceDescription === undefined ? {} : { sourceDescription }) };
 }

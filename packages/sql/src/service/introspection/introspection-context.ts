@@ -5,9 +5,9 @@ import type { ApplyOptions } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import type { RunningQuery } from "../../queries/running/running-query.ts";
-import type { AskConnect } from "../connect-api.ts";
+import type { SendToConnect } from "../connect-api.ts";
 import type { Session } from "../engine.ts";
-import type { ShownQueries } from "../shown-queries.ts";
+import type { TransientQueries } from "../transient-queries.ts";
 
 export interface IntrospectionContext {
   readonly kafka: Kafka;
@@ -19,11 +19,11 @@ export interface IntrospectionContext {
     /** For statements that are only planned. */
     applyOptions(properties: ReadonlyMap<string, string>): ApplyOptions;
   };
-  readonly shown: Pick<ShownQueries, "push">;
+  readonly shown: Pick<TransientQueries, "push">;
   readonly functions: FunctionRegistry;
   readonly session: Session;
   /** Undefined without a Connect worker. */
-  readonly askConnect?: AskConnect | undefined;
+  readonly sendToConnect?: SendToConnect | undefined;
 }
 
 export type QueryStatus = Pick<RunningQuery, "state" | "failure" | "tasks" | "problems">;

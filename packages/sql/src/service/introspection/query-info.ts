@@ -3,7 +3,7 @@ import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { queryGraph } from "../../graph/query-graph.ts";
 import { printSteps } from "../../plan/print-steps.ts";
-import type { DescribedQuery, QueryError, QueryInfo, ShownState } from "../entities.ts";
+import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
 import type { IntrospectionContext, QueryStatus } from "./introspection-context.ts";
 import { fieldInfos } from "./schema-info.ts";
 
@@ -27,7 +27,7 @@ export function queryInfo(query: PersistentQuery, { state: { catalogue, queries 
 }
 
 /** ksqlDB's state, where a starting query is also RUNNING. */
-function shownState(status: QueryStatus | undefined): ShownState {
+function shownState(status: QueryStatus | undefined): QueryDisplayState {
   return status === undefined || status.state === "STARTING" ? "RUNNING" : status.state;
 }
 

@@ -2,7 +2,7 @@
 import type { DescribeOther } from "../../parser/statements/describe.ts";
 import type { Show } from "../../parser/statements/show.ts";
 import { Refusal } from "../../refusal.ts";
-import { ConnectApi, noConnector } from "../connect-api.ts";
+import { ConnectApi, missingConnectorMessage } from "../connect-api.ts";
 import type { ConnectorDescription, ConnectorPlugins, ConnectorStateInfo, Connectors } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
@@ -10,10 +10,10 @@ import type { IntrospectionContext } from "./introspection-context.ts";
 /** `type`: only sources or sinks. */
 export async function showConnectors(
   statement: Show,
-  { askConnect }: IntrospectionContext,
+  { sendToConnect }: IntrospectionContext,
   type?: "source" | "sink",
 ): Promise<Connectors> {
-  const all = await new ConnectApi(statement, askConnect).all();
+  const all = await new ConnectApi(statement, sendToConnect).all();
   const connectors = all
     .filter(({ info }) => type === undefined || info.type === type)
     .map(({ info, status }) => ({
@@ -34,9 +34,9 @@ function summaryOf({ connector: { state }, tasks }: ConnectorStateInfo): string 
 
 export async function showConnectorPlugins(
   statement: Show,
-  { askConnect }: IntrospectionContext,
+  { sendToConnect }: IntrospectionContext,
 ): Promise<ConnectorPlugins> {
-  const plugins = await new ConnectApi(statement, askConnect).plugins();
+  const plugins = await new ConnectApi(statement, sendToConnect).plugins();
   const connectorsPlugins = plugins.map(({ class: className, type, version }) => ({ className, type, version }));
   return { "@type": "connector_plugins_list", connectorsPlugins };
 }
@@ -46,9 +46,9 @@ export async function describeConnector(
   context: IntrospectionContext,
 ): Promise<ConnectorDescription> {
   const { name } = statement.name;
-  const api = new ConnectApi(statement, context.askConnect);
+  const api = new ConnectApi(statement, context.sendToConnect);
   const names = await api.names();
-  if (!names.includes(name)) throw new Refusal(statement.name, noConnector(name, names));
+  if (!names.includes(name)) throw new Refusal(statement.name, missingConnectorMessage(name, names));
   const { info, status, topics } = await api.describe(name);
   const sources = [...context.state.catalogue.sources.values()].filter(({ topic }) => topics.includes(topic));
   return {

@@ -49,10 +49,10 @@ class ModelTopic {
       },
       send: async (value) => {
         await pause();
-        const fate = this.beforeSend(value);
-        if (fate !== "lost") values.push(value);
+        const outcome = this.beforeSend(value);
+        if (outcome !== "lost") values.push(value);
         await pause();
-        if (fate !== "stored") throw new Error("no answer");
+        if (outcome !== "stored") throw new Error("no answer");
       },
       close: async () => {},
       deleted: () => {

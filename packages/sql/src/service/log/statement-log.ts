@@ -5,9 +5,9 @@
  */
 import { KafkaError } from "@samsa/client";
 import { type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
-import type { Clock, Logger, Random } from "@samsa/env";
-import type { Author } from "../../people/person.ts";
+import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
 import { newestVersion, type StatementVersion } from "../../sources/statement-version.ts";
+import type { Author } from "../../users/user.ts";
 import type { StatementTopic } from "./statement-topic.ts";
 
 /** The fields that all versions share: all releases must agree on which statements count. */
@@ -47,7 +47,7 @@ export interface StatementLogOptions<Outcome> {
   readonly replay: (statement: LoggedStatement, number: number) => Outcome;
 }
 
-export interface Replayed<Outcome> {
+export interface ReplayedStatement<Outcome> {
   readonly number: number;
   readonly outcome: Outcome;
 }
@@ -57,7 +57,7 @@ export class StatementLog<Outcome> {
   /**
    * Resolves with the outcome of a statement that this server has written; undefined if another statement came first.
    */
-  readonly #own = new Map<string, PromiseWithResolvers<Replayed<Outcome> | undefined>>();
+  readonly #own = new Map<string, PromiseWithResolvers<ReplayedStatement<Outcome> | undefined>>();
   readonly #replayed: ReplayedTopic;
   /** The offset of the last valid statement. */
   #last = -1;
@@ -96,7 +96,7 @@ export class StatementLog<Outcome> {
    * Resolves with the outcome of the statement; undefined if `check` returned none. `check` validates it against the
    * current state, and rejects if it is invalid. It is called again whenever another statement came first.
    */
-  async write(check: () => Promise<NewStatement | undefined>): Promise<Replayed<Outcome> | undefined> {
+  async write(check: () => Promise<NewStatement | undefined>): Promise<ReplayedStatement<Outcome> | undefined> {
     for (;;) {
       if (this.#obstacle !== undefined) throw this.#obstacle;
       const after = this.#last;
@@ -115,8 +115,8 @@ export class StatementLog<Outcome> {
   }
 
   /** Returns undefined if another statement came first. */
-  async #append(command: Command): Promise<Replayed<Outcome> | undefined> {
-    const own = Promise.withResolvers<Replayed<Outcome> | undefined>();
+  async #append(command: Command): Promise<ReplayedStatement<Outcome> | undefined> {
+    const own = Promise.withResolvers<ReplayedStatement<Outcome> | undefined>();
     own.promise.catch(() => {});
     this.#own.set(command.id, own);
     try {
@@ -131,7 +131,7 @@ export class StatementLog<Outcome> {
 
   /** After a failed send, the statement may still be in the log. Rejects if it is not. */
   async #findWritten({ id }: Command, error: unknown): Promise<void> {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     try {
       await this.#replayed.caughtUp();
     } catch (problem) {
@@ -148,7 +148,7 @@ export class StatementLog<Outcome> {
   }
 
   #fail(error: unknown): Error {
-    const cause = Error.isError(error) ? error.message : String(error);
+    const cause = messageOf(error);
     const reason = new Error(`This server accepts no new statements until it is restarted: ${cause}`);
     this.#options.logger.error(`${reason.message} Running queries continue.`);
     this.#end(reason);

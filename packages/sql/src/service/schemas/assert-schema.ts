@@ -1,20 +1,20 @@
 /** ASSERT [NOT EXISTS] SCHEMA: waits until the registry has the schema, or until the timeout. */
-import type { World } from "@samsa/env";
+import { sleep, type World } from "@samsa/env";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import type { AssertSchema } from "../../parser/statements/assert-existence.ts";
 import { Refusal } from "../../refusal.ts";
 import { milliseconds } from "../../values/durations.ts";
-import type { Asserted } from "../entities.ts";
+import type { AssertionResult } from "../entities.ts";
 
 /** ksqlDB's `ksql.assert.schema.default.timeout.ms`. */
 const defaultTimeoutMs = 1000;
-const askAgainMs = 100;
+const pollIntervalMs = 100;
 
 /** Rejects with an Error if the registry differs. */
 export async function assertSchema(
   statement: AssertSchema,
   { registry, world }: { readonly registry?: SchemaRegistry; readonly world: Pick<World, "clock"> },
-): Promise<Asserted> {
+): Promise<AssertionResult> {
   const { isNegated, subject: { value: subject } = {}, id, timeout } = statement;
   if (subject === undefined && id === undefined)
     throw new Refusal(statement, "ASSERT SCHEMA needs a SUBJECT, an ID, or both.");
@@ -36,6 +36,6 @@ export async function assertSchema(
       ];
       throw new Error(`There is ${isNegated ? "a" : "no"} schema with the ${what.join(" and the ")}.`);
     }
-    await new Promise<void>((passed) => void clock.setTimer(askAgainMs, passed));
+    await sleep(clock, pollIntervalMs);
   }
 }

@@ -6,15 +6,15 @@ import { isPlainObject, type Type } from "@samsa/values";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { DefaultFormats } from "../../catalogue/define-source.ts";
 import { operationColumn } from "../../formats/database-format.ts";
-import { isOfRegistry } from "../../formats/format-of.ts";
+import { isRegistryFormat } from "../../formats/format-of.ts";
 import type { FormatName } from "../../formats/row-format.ts";
 import { columnsOfFields, sqlTypeOf } from "../../formats/typed/sql-types.ts";
 import type { ColumnDefinition, ColumnRole } from "../../parser/columns.ts";
 import type { DataType } from "../../parser/data-types.ts";
 import type { Statement } from "../../parser/statement.ts";
 import type { CreateSource } from "../../parser/statements/create-source.ts";
-import type { Place, Property } from "../../parser/tree.ts";
-import { textOf } from "../../queries/guessed-format.ts";
+import type { Property, TextRange } from "../../parser/tree.ts";
+import { textOf } from "../../queries/detected-format.ts";
 import { Refusal } from "../../refusal.ts";
 import type { Envelope } from "../../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
@@ -59,10 +59,10 @@ async function completed(
     valueFormat === undefined ||
     given.envelope !== undefined ||
     (valueFormat === "JSON" && create.columns.length === 0);
-  const needsValues = valueFormat === undefined || (!hasValues && (isOpen || isOfRegistry(valueFormat)));
+  const needsValues = valueFormat === undefined || (!hasValues && (isOpen || isRegistryFormat(valueFormat)));
   const guessesKey = isOpen || (create.kind === "TABLE" && needsValues && !hasKeys);
   const keyFormat = given.keyFormat ?? (guessesKey ? undefined : formats.key);
-  const needsKeys = keyFormat === undefined ? guessesKey : !hasKeys && (guessesKey || isOfRegistry(keyFormat));
+  const needsKeys = keyFormat === undefined ? guessesKey : !hasKeys && (guessesKey || isRegistryFormat(keyFormat));
   if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
   const types = new TopicTypes(topic, await recordsOf(topic), formats.registry);
   const value = needsValues
@@ -92,7 +92,7 @@ async function completed(
 }
 
 function nothingFound(name: string, topic: string, format: FormatName | undefined, { newest }: TopicTypes): string {
-  if (format !== undefined && isOfRegistry(format)) return `The registry has no schema ${topic}-value.`;
+  if (format !== undefined && isRegistryFormat(format)) return `The registry has no schema ${topic}-value.`;
   const reason =
     newest === undefined
       ? `the topic ${topic} has no record that you can read`
@@ -197,7 +197,7 @@ function withAdded(
   };
 }
 
-function dataTypeOf(type: SqlType, at: Place): DataType {
+function dataTypeOf(type: SqlType, at: TextRange): DataType {
   switch (type.kind) {
     case "DECIMAL":
       return { type: "DECIMAL", precision: String(type.precision), scale: String(type.scale), at };

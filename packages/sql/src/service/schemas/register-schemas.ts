@@ -3,7 +3,7 @@ import type { SchemaSource } from "@samsa/registry/schemas";
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { StoredSchema } from "@samsa/registry/values";
 import { rowTypeOfEnvelope } from "@samsa/values";
-import { isOfRegistry, isWrapped, type Part } from "../../formats/format-of.ts";
+import { isRegistryFormat, isWrapped, type RecordPart } from "../../formats/format-of.ts";
 import { formatOfSchema, schemaTypes } from "../../formats/registry/schema-documents.ts";
 import type { Subject } from "../../formats/registry/subject.ts";
 import type { FormatColumn, FormatSettings, RegistryFormatName } from "../../formats/row-format.ts";
@@ -25,7 +25,7 @@ export interface Registration {
 
 interface PartOfSource {
   readonly source: Source;
-  readonly part: Part;
+  readonly part: RecordPart;
   readonly format: FormatSettings & { readonly name: RegistryFormatName };
   readonly subject: Subject;
   readonly columns: readonly FormatColumn[];
@@ -39,7 +39,7 @@ export async function registerSchemas(source: Source, registration: Registration
     ["value", source.valueFormat],
   ] as const) {
     const [subject, columns] = [format.schemas, columnsOf(source, part)];
-    if (subject === undefined || !isOfRegistry(name) || (part === "key" && columns.length === 0)) continue;
+    if (subject === undefined || !isRegistryFormat(name) || (part === "key" && columns.length === 0)) continue;
     const schema = await schemaToRegister(
       { source, part, format: { ...format, name }, subject, columns },
       registration,

@@ -16,9 +16,9 @@ import {
   typesHeaderName,
   withDeclaredTypes,
 } from "@samsa/values";
-import { type Document, jsonDocuments } from "../../formats/documents.ts";
-import { isOfRegistry, type Part } from "../../formats/format-of.ts";
-import { formatOfSchema, guessedDocument } from "../../formats/registry/schema-documents.ts";
+import { type DecodedDocument, jsonDocuments } from "../../formats/documents.ts";
+import { isRegistryFormat, type RecordPart } from "../../formats/format-of.ts";
+import { detectDocument, formatOfSchema } from "../../formats/registry/schema-documents.ts";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { Subject } from "../../formats/registry/subject.ts";
 import type { FormatName, FormatSettings } from "../../formats/row-format.ts";
@@ -38,7 +38,7 @@ export interface PartType {
 }
 
 /** The format properties of a statement. */
-export type GivenFormat = Pick<FormatSettings, "schemaId" | "fullName"> & { readonly name?: FormatName | undefined };
+export type DeclaredFormat = Pick<FormatSettings, "schemaId" | "fullName"> & { readonly name?: FormatName | undefined };
 
 export class TopicTypes {
   /** That of the newest record. */
@@ -59,28 +59,34 @@ export class TopicTypes {
   }
 
   /** Undefined if the part has neither a schema nor JSON. Rejects if its schema is of another format than the given. */
-  async of(part: Part, given: GivenFormat): Promise<PartType | undefined> {
+  async of(part: RecordPart, given: DeclaredFormat): Promise<PartType | undefined> {
     const { name } = given;
-    const ofSchema = name === undefined || isOfRegistry(name) ? await this.#ofRegistry(part, given) : undefined;
+    const ofSchema = name === undefined || isRegistryFormat(name) ? await this.#ofRegistry(part, given) : undefined;
     if (ofSchema !== undefined) return this.#withHeader(part, ofSchema);
     return name === undefined || name === "JSON" ? this.#ofJson(part) : undefined;
   }
 
-  async #ofRegistry(part: Part, given: GivenFormat): Promise<(Document & Pick<PartType, "format">) | undefined> {
+  async #ofRegistry(
+    part: RecordPart,
+    given: DeclaredFormat,
+  ): Promise<(DecodedDocument & Pick<PartType, "format">) | undefined> {
     const [registry, { newest }, { name, schemaId }] = [this.#registry, this, given];
     if (name === undefined && !registry.isConfigured) return undefined;
     const bytes = newest?.[part] ?? undefined;
-    const document = bytes && (await guessedDocument(registry, bytes, originOf(part, newest?.headers ?? [])));
+    const document = bytes && (await detectDocument(registry, bytes, originOf(part, newest?.headers ?? [])));
     if (name === undefined && newest !== undefined && schemaId === undefined) return document;
     const subjectName = `${this.#topic}-${part}`;
     const stored = await (schemaId === undefined ? registry.latest(subjectName) : registry.fetch(schemaId));
     if (stored === undefined) return document?.format === name ? document : undefined;
-    const format = name !== undefined && isOfRegistry(name) ? name : formatOfSchema(stored);
+    const format = name !== undefined && isRegistryFormat(name) ? name : formatOfSchema(stored);
     const subject = new Subject(registry, subjectName, { ...given, name: format });
     return { format, type: subject.typeOf(await subject.required()), plain: document?.plain, isJson: false };
   }
 
-  #withHeader(part: Part, { format, type: schema = text, plain }: Document & Pick<PartType, "format">): PartType {
+  #withHeader(
+    part: RecordPart,
+    { format, type: schema = text, plain }: DecodedDocument & Pick<PartType, "format">,
+  ): PartType {
     const { [part]: own, envelope } = this.header ?? {};
     const row = part === "value" ? (envelope ? own : rowTypeOfOldEnvelope(plain)) : undefined;
     const declared = row === undefined ? own : envelopeType(row);
@@ -88,7 +94,7 @@ export class TopicTypes {
     return { format, type, row: rowTypeOfEnvelope(type), plain };
   }
 
-  #ofJson(part: Part): PartType | undefined {
+  #ofJson(part: RecordPart): PartType | undefined {
     const documentOf = jsonDocuments();
     const documents = this.#records.map(({ [part]: bytes }) => {
       try {

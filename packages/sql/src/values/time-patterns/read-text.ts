@@ -7,11 +7,11 @@ import { zonesByName } from "./time-zones.ts";
 export type Fields = Map<string, number | string>;
 
 /** Returns the index after the parsed text; undefined if it does not match. */
-export type Read = (text: string, at: number, fields: Fields) => number | undefined;
+export type FieldParser = (text: string, at: number, fields: Fields) => number | undefined;
 
 const digitsMax = 19;
 
-export function readerOf(parts: readonly PatternPart[]): Read {
+export function readerOf(parts: readonly PatternPart[]): FieldParser {
   const readers = parts.map((part, index) => {
     if (part.kind === "literal") return literalReader(part.text);
     return part.kind === "optional" ? optionalReader(part.parts) : fieldReader(part, digitsBehind(parts, index));
@@ -26,15 +26,15 @@ export function readerOf(parts: readonly PatternPart[]): Read {
   };
 }
 
-function literalReader(literal: string): Read {
-  const wanted = literal.toUpperCase();
+function literalReader(literal: string): FieldParser {
+  const expected = literal.toUpperCase();
   return (text, at) => {
     const end = at + literal.length;
-    return text.slice(at, end).toUpperCase() === wanted ? end : undefined;
+    return text.slice(at, end).toUpperCase() === expected ? end : undefined;
   };
 }
 
-function optionalReader(parts: readonly PatternPart[]): Read {
+function optionalReader(parts: readonly PatternPart[]): FieldParser {
   const read = readerOf(parts);
   return (text, at, fields) => {
     const found: Fields = new Map();
@@ -45,7 +45,7 @@ function optionalReader(parts: readonly PatternPart[]): Read {
   };
 }
 
-function fieldReader(part: FieldPart, reserved: number): Read {
+function fieldReader(part: FieldPart, reserved: number): FieldParser {
   const { letter, count, of } = part;
   if (of === "zone") return letter === "z" || letter === "V" ? readZone : readOffset;
   const isNamed = isName(letter, count);
@@ -56,13 +56,13 @@ function fieldReader(part: FieldPart, reserved: number): Read {
   return letter === "y" || letter === "u" ? yearReader(part, reserved) : numberReader(part, reserved);
 }
 
-function nameReader(letter: string, names: readonly string[], first: number): Read {
-  const wanted = names.map((name) => name.toUpperCase());
+function nameReader(letter: string, names: readonly string[], first: number): FieldParser {
+  const expected = names.map((name) => name.toUpperCase());
   return (text, at, fields) => {
-    const found = wanted.findIndex((name) => text.slice(at, at + name.length).toUpperCase() === name);
+    const found = expected.findIndex((name) => text.slice(at, at + name.length).toUpperCase() === name);
     if (found === -1) return undefined;
     fields.set(letter, found + first);
-    return at + (wanted[found]?.length ?? 0);
+    return at + (expected[found]?.length ?? 0);
   };
 }
 
@@ -85,7 +85,7 @@ function digitsBehind(parts: readonly PatternPart[], index: number): number {
   return digits;
 }
 
-function numberReader(part: FieldPart, reserved: number): Read {
+function numberReader(part: FieldPart, reserved: number): FieldParser {
   const { letter } = part;
   const { min, max } = digitsOf(part);
   return (text, at, fields) => {
@@ -99,7 +99,7 @@ function numberReader(part: FieldPart, reserved: number): Read {
 }
 
 /** With four letters or more, a longer year needs a plus sign. No other year may have one. */
-function yearReader(part: FieldPart, reserved: number): Read {
+function yearReader(part: FieldPart, reserved: number): FieldParser {
   const { letter, count } = part;
   const readNumber = numberReader(part, reserved);
   return (text, at, fields) => {

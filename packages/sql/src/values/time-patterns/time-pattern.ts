@@ -5,16 +5,16 @@
 import { LocalDate } from "@js-joda/core";
 import { readDate } from "./read-date.ts";
 import { readPattern } from "./read-pattern.ts";
-import { type Read, readerOf } from "./read-text.ts";
+import { type FieldParser, readerOf } from "./read-text.ts";
 import { dateOf, timeOf, zoneOf } from "./resolve-fields.ts";
 import { offsetAt, offsetOfLocal, timeZone } from "./time-zones.ts";
-import { writeMoment } from "./write-text.ts";
+import { formatDateTime } from "./write-text.ts";
 
 const dayMs = 86_400_000;
 
 export class TimePattern {
   readonly #parts: ReturnType<typeof readPattern>;
-  #reader: Read | undefined;
+  #reader: FieldParser | undefined;
 
   /** Throws an Error that names the invalid letter. */
   constructor(pattern: string) {
@@ -22,11 +22,11 @@ export class TimePattern {
   }
 
   writeDate(days: number): string {
-    return writeMoment(this.#parts, { date: LocalDate.ofEpochDay(days) });
+    return formatDateTime(this.#parts, { date: LocalDate.ofEpochDay(days) });
   }
 
   writeTime(ms: number): string {
-    return writeMoment(this.#parts, { ms });
+    return formatDateTime(this.#parts, { ms });
   }
 
   /** The zone is a name like Europe/London or PST, or an offset like +02:00. */
@@ -35,7 +35,7 @@ export class TimePattern {
     const offsetSeconds = offsetAt(zone, ms);
     const localMs = ms + offsetSeconds * 1000;
     const days = Math.floor(localMs / dayMs);
-    return writeMoment(this.#parts, {
+    return formatDateTime(this.#parts, {
       date: LocalDate.ofEpochDay(days),
       ms: localMs - days * dayMs,
       zone: { id: zone.id(), offsetSeconds },

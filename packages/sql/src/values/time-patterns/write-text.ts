@@ -5,7 +5,7 @@ import type { FieldPart, PatternPart } from "./read-pattern.ts";
 import { zoneName } from "./time-zones.ts";
 
 /** A DATE has no `ms`, and a TIME no date. */
-export interface Moment {
+export interface DateTimeFields {
   readonly date?: LocalDate;
   /** Since midnight. */
   readonly ms?: number;
@@ -17,18 +17,18 @@ interface MomentZone {
   readonly offsetSeconds: number;
 }
 
-export function writeMoment(parts: readonly PatternPart[], moment: Moment): string {
+export function formatDateTime(parts: readonly PatternPart[], moment: DateTimeFields): string {
   let text = "";
   for (const part of parts) {
     if (part.kind === "literal") text += part.text;
     else if (part.kind === "field") text += fieldText(part, moment);
     else if (part.parts.every((inner) => inner.kind !== "field" || moment[inner.of] !== undefined))
-      text += writeMoment(part.parts, moment);
+      text += formatDateTime(part.parts, moment);
   }
   return text;
 }
 
-function fieldText({ letter, count, of }: FieldPart, { date, ms, zone }: Moment): string {
+function fieldText({ letter, count, of }: FieldPart, { date, ms, zone }: DateTimeFields): string {
   if (of === "date" && date !== undefined) return dateText(letter, count, date);
   if (of === "ms" && ms !== undefined) return timeText(letter, count, ms);
   if (of === "zone" && zone !== undefined) return zoneText(letter, count, zone);

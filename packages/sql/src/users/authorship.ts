@@ -3,10 +3,10 @@ import type { Catalogue } from "../catalogue/catalogue.ts";
 import { sourcesOf } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { Source } from "../sources/source.ts";
-import type { Author, TopicUse } from "./person.ts";
+import type { Author, TopicUse } from "./user.ts";
 
 /** Sets the author of what the statement has created. Changed streams and tables keep their original author. */
-export function signedBy(author: Author | undefined, before: Catalogue, after: Catalogue): Catalogue {
+export function withAuthor(author: Author | undefined, before: Catalogue, after: Catalogue): Catalogue {
   if (author === undefined) return after;
   const sources = new Map(after.sources);
   for (const [name, source] of after.sources) {
@@ -21,7 +21,7 @@ export function signedBy(author: Author | undefined, before: Catalogue, after: C
 }
 
 /** The topics of everything that a statement changes or terminates and that another principal has created. */
-export function topicsOfOthers(before: Catalogue, after: Catalogue, principal: string): string[] {
+export function topicsOfOtherAuthors(before: Catalogue, after: Catalogue, principal: string): string[] {
   const isOfOther = ({ author }: Source | PersistentQuery) => author?.principal !== principal;
   const sources = [...before.sources.values()].filter(
     (source) => after.sources.get(source.name) !== source && isOfOther(source),

@@ -1,6 +1,6 @@
 /** Produces records with a user's credentials. An authorization error names the missing permission. */
 import { KafkaError, type RecordToSend } from "@samsa/client";
-import type { Person } from "./person.ts";
+import type { AuthenticatedUser } from "./user.ts";
 
 type Row = RecordToSend<Uint8Array | null, Uint8Array | null>;
 
@@ -13,7 +13,7 @@ export interface RecordProducer {
  */
 const refusals: ReadonlySet<string> = new Set(["TOPIC_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED"]);
 
-export function producerOf({ principal, kafka }: Person): RecordProducer {
+export function producerOf({ principal, kafka }: AuthenticatedUser): RecordProducer {
   const producer = kafka.producer<Uint8Array | null, Uint8Array | null>();
   return {
     async send(topic, row) {

@@ -4,10 +4,10 @@
  * stopped is removed at its next start, from the statement log.
  */
 import type { Kafka } from "@samsa/client";
-import type { Clock, FileSystem, Logger, Timer } from "@samsa/env";
-import { applicationIdOf, groupDelays } from "./application-id.ts";
+import { backoffMs, type Clock, type FileSystem, type Logger, sleep } from "@samsa/env";
+import { applicationIdOf, groupDelayConfigs } from "./application-id.ts";
 
-export interface EndedQueriesOptions {
+export interface QueryCleanupOptions {
   readonly kafka: Kafka;
   readonly clock: Clock;
   readonly files: FileSystem;
@@ -17,17 +17,15 @@ export interface EndedQueriesOptions {
 }
 
 /** Retries cover the session timeout of a server that died while it ran the query. */
-const pauseMsMin = 100;
-const pauseMsMax = 15_000;
+const backoffBounds = { min: 100, max: 15_000 };
 const triesMax = 40;
 
-export class EndedQueries {
-  readonly #options: EndedQueriesOptions;
+export class QueryCleanup {
+  readonly #options: QueryCleanupOptions;
   readonly #removals = new Set<Promise<void>>();
-  readonly #pauses = new Map<Timer, () => void>();
-  #isClosed = false;
+  readonly #closed = new AbortController();
 
-  constructor(options: EndedQueriesOptions) {
+  constructor(options: QueryCleanupOptions) {
     this.#options = options;
   }
 
@@ -55,17 +53,13 @@ export class EndedQueries {
     for (const queryId of queryIds) if (left.has(this.#applicationId(queryId))) this.remove(queryId, Promise.resolve());
   }
 
-  /** Resolves when all terminated queries are cleaned up, or after `patienceMs`. */
-  async settled(patienceMs: number): Promise<void> {
-    await Promise.race([Promise.all(this.#removals), this.#pause(patienceMs)]);
+  /** Resolves when all terminated queries are cleaned up, or after `timeoutMs`. */
+  async settled(timeoutMs: number): Promise<void> {
+    await Promise.race([Promise.all(this.#removals), this.#pause(timeoutMs)]);
   }
 
   close(): void {
-    this.#isClosed = true;
-    for (const [timer, end] of this.#pauses) {
-      timer.cancel();
-      end();
-    }
+    this.#closed.abort();
   }
 
   #applicationId(queryId: string): string {
@@ -75,15 +69,14 @@ export class EndedQueries {
   async #remove(applicationId: string): Promise<void> {
     const { files, stateDirectory, logger } = this.#options;
     await files.removeTree(`${stateDirectory}/${applicationId}`);
-    let pauseMs = pauseMsMin;
     let obstacle: unknown;
-    for (let tries = 0; tries < triesMax && !this.#isClosed; tries++) {
+    for (let tries = 0; tries < triesMax && !this.#closed.signal.aborted; tries++) {
       obstacle = await this.#removeFromCluster(applicationId).catch((error: unknown) => error);
       if (obstacle === undefined) return;
-      await this.#pause(pauseMs);
-      pauseMs = Math.min(2 * pauseMs, pauseMsMax);
+      await this.#pause(backoffMs(backoffBounds, tries));
     }
-    if (!this.#isClosed) logger.warn(`The group ${applicationId} and its topics could not be deleted`, { obstacle });
+    if (!this.#closed.signal.aborted)
+      logger.warn(`The group ${applicationId} and its topics could not be deleted`, { obstacle });
   }
 
   /** Rejects while other servers still run the query. */
@@ -93,7 +86,7 @@ export class EndedQueries {
     if (group?.error !== undefined && group.error.code !== "GROUP_ID_NOT_FOUND") throw group.error;
     const own = (await topics.list()).map(({ name }) => name).filter((name) => this.#ownerOf(name) === applicationId);
     if (own.length > 0) await topics.delete(own);
-    await configs.alter([{ type: "group", name: applicationId, remove: groupDelays }]);
+    await configs.alter([{ type: "group", name: applicationId, remove: groupDelayConfigs }]);
   }
 
   /** Returns the application id of an internal topic; the name itself for any other topic. */
@@ -103,12 +96,6 @@ export class EndedQueries {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#options.clock.setTimer(ms, () => {
-        this.#pauses.delete(timer);
-        resolve();
-      });
-      this.#pauses.set(timer, resolve);
-    });
+    return sleep(this.#options.clock, ms, { signal: this.#closed.signal });
   }
 }

@@ -1,13 +1,13 @@
 /** A query with very many invalid rows reports them without filling the log or the memory. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { keptProblemsMax, QueryProblems } from "./query-problems.ts";
+import { QueryErrorLog, recordedErrorsMax } from "./query-error-log.ts";
 
 function setUp() {
   const lines: string[] = [];
   const time = { ms: 5000 };
   const clock = { nowMs: () => time.ms, monotonicMs: () => time.ms };
-  const problems = new QueryProblems("Q", { clock, logger: { warn: (line) => void lines.push(line) } });
+  const problems = new QueryErrorLog("Q", { clock, logger: { warn: (line) => void lines.push(line) } });
   return { problems, lines, time };
 }
 
@@ -20,7 +20,7 @@ test("a query logs each kind of processing error at most once a minute, with the
   problems.note({ doing: "reading", reason: "again" });
   assert.equal(lines[2], "Q, reading: again (9999 more since the last such line)");
   assert.equal(problems.count, 10_002);
-  assert.equal(problems.last.length, keptProblemsMax);
+  assert.equal(problems.last.length, recordedErrorsMax);
   assert.equal(problems.last.at(-1)?.reason, "again");
 });
 

@@ -2,7 +2,7 @@
 import { type DataType, printDataType, readDataType } from "../data-types.ts";
 import { printName } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, WithoutPlace } from "../tree.ts";
+import type { Name, Node, WithoutRange } from "../tree.ts";
 
 export interface CreateType extends Node {
   readonly type: "create type";
@@ -18,7 +18,7 @@ export interface DropType extends Node {
 }
 
 /** Parses what follows CREATE TYPE. */
-export function readCreateType(reader: TokenReader): WithoutPlace<CreateType> {
+export function readCreateType(reader: TokenReader): WithoutRange<CreateType> {
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
   const name = reader.readName();
   reader.expectWord("AS");
@@ -30,7 +30,7 @@ export function printCreateType({ isIfNotExists, name, dataType }: CreateType): 
 }
 
 /** Parses what follows DROP TYPE. */
-export function readDropType(reader: TokenReader): WithoutPlace<DropType> {
+export function readDropType(reader: TokenReader): WithoutRange<DropType> {
   const isIfExists = reader.takeWord("IF", "EXISTS");
   return { type: "drop type", isIfExists, name: reader.readName() };
 }

@@ -4,15 +4,15 @@
  */
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { ServiceState } from "../service/service-state.ts";
-import type { Person } from "./person.ts";
 import { readableSchemas } from "./readable-schemas.ts";
+import type { AuthenticatedUser } from "./user.ts";
 
 /** The parts of the state that statements use. */
-export type StateInUse = Pick<ServiceState, "catalogue" | "queries" | "applyOptions" | "change">;
+export type StatementState = Pick<ServiceState, "catalogue" | "queries" | "applyOptions" | "change">;
 
 /** Streams and tables over deleted topics stay visible. */
-export async function visibleState(state: ServiceState, person: Person): Promise<StateInUse> {
-  const visible = new Set((await person.kafka.admin().topics.list()).map(({ name }) => name));
+export async function visibleState(state: ServiceState, user: AuthenticatedUser): Promise<StatementState> {
+  const visible = new Set((await user.kafka.admin().topics.list()).map(({ name }) => name));
   const unseen = Array.from(state.catalogue.sources.values(), ({ topic }) => topic).filter(
     (name) => !visible.has(name),
   );
@@ -20,7 +20,7 @@ export async function visibleState(state: ServiceState, person: Person): Promise
   const hidden = new Set(there.filter(({ error }) => error === undefined).map(({ name }) => name));
   return {
     get catalogue() {
-      return visibleCatalogue(state.catalogue, hidden, person.principal);
+      return visibleCatalogue(state.catalogue, hidden, user.principal);
     },
     get queries() {
       return state.queries;
@@ -29,9 +29,9 @@ export async function visibleState(state: ServiceState, person: Person): Promise
       const options = state.applyOptions(properties);
       const { registry } = options.formats;
       if (registry === undefined) return options;
-      return { ...options, formats: { ...options.formats, registry: readableSchemas(registry, person) } };
+      return { ...options, formats: { ...options.formats, registry: readableSchemas(registry, user) } };
     },
-    change: (statement, properties) => state.change(statement, properties, person),
+    change: (statement, properties) => state.change(statement, properties, user),
   };
 }
 

@@ -2,7 +2,7 @@
 import type { Kafka } from "@samsa/client";
 
 /** An authenticated user. */
-export interface Person {
+export interface AuthenticatedUser {
   /** The Kafka principal, such as `User:shop`. */
   readonly principal: string;
   /** A client with the user's credentials, so the cluster authorizes each request. */
@@ -26,10 +26,10 @@ export interface TopicUse {
 }
 
 /** Returns why the author may not do that, as a sentence; undefined if it is allowed. */
-export type JudgeAuthor = (author: Author, use: TopicUse) => string | undefined;
+export type AuthorAuthorizer = (author: Author, use: TopicUse) => string | undefined;
 
 /**
  * Reads the cluster's ACLs. Authors are checked against these, since they have no connection on which the brokers could
  * authorize them.
  */
-export type ReadRules = (kafka: Kafka) => Promise<JudgeAuthor>;
+export type AclLoader = (kafka: Kafka) => Promise<AuthorAuthorizer>;

@@ -4,7 +4,7 @@ import type { Clock } from "@samsa/env";
 /** How long a query may work before it yields. */
 const sliceMs = 5;
 
-export class Turns {
+export class TimeSlice {
   readonly #clock: Clock;
   #endMs: number;
 
@@ -25,10 +25,13 @@ export class Turns {
 }
 
 /** For items that each take little time, such as arrays of some hundred rows. */
-export async function* inTurns<Item>(items: AsyncIterable<Item>, clock: Clock): AsyncGenerator<Item, void, undefined> {
-  const turns = new Turns(clock);
+export async function* withTimeSlices<Item>(
+  items: AsyncIterable<Item>,
+  clock: Clock,
+): AsyncGenerator<Item, void, undefined> {
+  const timeSlice = new TimeSlice(clock);
   for await (const item of items) {
     yield item;
-    if (turns.isOver) await turns.next();
+    if (timeSlice.isOver) await timeSlice.next();
   }
 }

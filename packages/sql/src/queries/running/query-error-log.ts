@@ -3,22 +3,22 @@
  * EXPLAIN. Logging is rate-limited, since a topic may have a million invalid rows.
  */
 import type { Clock, Logger } from "@samsa/env";
-import type { Problem, ProcessingLog } from "../../graph/graph-context.ts";
-import { withoutControls } from "../../values/readable-text.ts";
+import type { ProcessingError, ProcessingLog } from "../../graph/graph-context.ts";
+import { escapeControlCharacters } from "../../values/readable-text.ts";
 
-export interface NotedProblem extends Problem {
+export interface RecordedError extends ProcessingError {
   /** When it last occurred. */
   readonly timeMs: number;
   readonly times: number;
 }
 
-export interface ProblemsEnvironment {
+export interface ErrorLogEnvironment {
   readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
   readonly logger: Pick<Logger, "warn">;
 }
 
 /** Distinct problems that are kept for each query. */
-export const keptProblemsMax = 10;
+export const recordedErrorsMax = 10;
 /** Characters of a reason, which may quote the row. */
 const reasonLengthMax = 500;
 /** After a problem was logged, others of the same kind are only counted for this time. */
@@ -34,16 +34,16 @@ function timesText(times: number): string {
   return times === 1 ? "" : ` (${times} times)`;
 }
 
-export class QueryProblems {
+export class QueryErrorLog {
   readonly #queryId: string;
-  readonly #environment: ProblemsEnvironment;
+  readonly #environment: ErrorLogEnvironment;
   /** By the attempted operation, so the number is bounded by the size of the query. */
   readonly #kinds = new Map<string, Kind>();
-  #last: readonly NotedProblem[] = [];
+  #last: readonly RecordedError[] = [];
   #count = 0;
   #listener: ((warning: string) => void) | undefined;
 
-  constructor(queryId: string, environment: ProblemsEnvironment) {
+  constructor(queryId: string, environment: ErrorLogEnvironment) {
     this.#queryId = queryId;
     this.#environment = environment;
   }
@@ -54,7 +54,7 @@ export class QueryProblems {
   }
 
   /** The newest is last. */
-  get last(): readonly NotedProblem[] {
+  get last(): readonly RecordedError[] {
     return this.#last;
   }
 
@@ -73,20 +73,20 @@ export class QueryProblems {
 
   readonly note: ProcessingLog = ({ doing, reason: whole }) => {
     const cut = whole.length > reasonLengthMax ? `${whole.slice(0, reasonLengthMax)}…` : whole;
-    const reason = withoutControls(cut);
+    const reason = escapeControlCharacters(cut);
     this.#count++;
     this.#keep({ doing, reason });
     this.#log({ doing, reason });
   };
 
-  #keep({ doing, reason }: Problem): void {
+  #keep({ doing, reason }: ProcessingError): void {
     const same = this.#last.find((each) => each.doing === doing && each.reason === reason);
     const others = this.#last.filter((each) => each !== same);
     const problem = { doing, reason, timeMs: this.#environment.clock.nowMs(), times: (same?.times ?? 0) + 1 };
-    this.#last = [...others, problem].slice(-keptProblemsMax);
+    this.#last = [...others, problem].slice(-recordedErrorsMax);
   }
 
-  #log({ doing, reason }: Problem): void {
+  #log({ doing, reason }: ProcessingError): void {
     const { clock, logger } = this.#environment;
     const nowMs = clock.monotonicMs();
     const kind = this.#kinds.get(doing);

@@ -3,8 +3,8 @@
  * streams: groups, joins and tables are kept in memory.
  */
 import { rowBytes } from "../../formats/row-bytes.ts";
-import { evaluated, type ProcessingLog } from "../../graph/graph-context.ts";
-import { totalsOf } from "../../graph/group-totals.ts";
+import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts";
+import { groupAggregatorOf } from "../../graph/group-totals.ts";
 import { explodedRows } from "../../graph/row-steps.ts";
 import type { Aggregate, Join, JoinSide, Read, Step } from "../../plan/steps.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
@@ -12,37 +12,37 @@ import type { Row, SqlValue } from "../../values/sql-value.ts";
 /** Rows come in batches, since each await costs far more than a row. */
 export type RowBatches = AsyncGenerator<readonly Row[], void, undefined>;
 
-export interface AtRest {
+export interface PullContext {
   /** Reads the current rows of a stream or table, laid out as in `Read`. */
   readonly read: (step: Read) => AsyncIterable<readonly Row[]>;
   readonly log: ProcessingLog;
 }
 
 /** Groups and joined rows that a query may keep in memory. */
-export const keptRowsMax = 1_000_000;
+export const bufferedRowsMax = 1_000_000;
 /** Rows that are returned in one batch. */
 const batchMax = 500;
 
-export async function* rowsAtRest(step: Step, context: AtRest): RowBatches {
+export async function* executePullStep(step: Step, context: PullContext): RowBatches {
   const { log } = context;
   switch (step.type) {
     case "read":
       yield* context.read(step);
       return;
     case "filter":
-      for await (const rows of rowsAtRest(step.from, context))
-        yield rows.filter((row) => evaluated(step.condition, row, log) === true);
+      for await (const rows of executePullStep(step.from, context))
+        yield rows.filter((row) => evaluateOrLog(step.condition, row, log) === true);
       return;
     case "project":
-      for await (const rows of rowsAtRest(step.from, context))
-        yield rows.map((row) => step.columns.map((column) => evaluated(column, row, log)));
+      for await (const rows of executePullStep(step.from, context))
+        yield rows.map((row) => step.columns.map((column) => evaluateOrLog(column, row, log)));
       return;
     case "rekey":
       // The key is not used here.
-      yield* rowsAtRest(step.from, context);
+      yield* executePullStep(step.from, context);
       return;
     case "explode":
-      for await (const rows of rowsAtRest(step.from, context))
+      for await (const rows of executePullStep(step.from, context))
         yield rows.flatMap((row) => explodedRows(step, row, log));
       return;
     case "aggregate":
@@ -53,21 +53,21 @@ export async function* rowsAtRest(step: Step, context: AtRest): RowBatches {
   }
 }
 
-async function* aggregated(step: Aggregate, context: AtRest): RowBatches {
+async function* aggregated(step: Aggregate, context: PullContext): RowBatches {
   const { log } = context;
   const { groupBy, calls } = step;
-  const { initial, add, results } = totalsOf(calls, log);
+  const { initial, add, results } = groupAggregatorOf(calls, log);
   const groups = new Map<string, { readonly by: Row; states: Row }>();
   // Without GROUP BY there is always one group, even without rows.
   if (groupBy.length === 0) groups.set(textOf([]), { by: [], states: initial() });
-  for await (const rows of rowsAtRest(step.from, context))
+  for await (const rows of executePullStep(step.from, context))
     for (const row of rows) {
-      const by = groupBy.map((each) => evaluated(each, row, log));
+      const by = groupBy.map((each) => evaluateOrLog(each, row, log));
       // As in persistent queries, a row with NULL in GROUP BY is skipped.
       if (by.includes(null)) continue;
       const key = textOf(by);
       const group = groups.get(key) ?? { by, states: initial() };
-      const values = calls.flatMap((call) => call.arguments.map((each) => evaluated(each, row, log)));
+      const values = calls.flatMap((call) => call.arguments.map((each) => evaluateOrLog(each, row, log)));
       group.states = add(group.states, values);
       groups.set(key, group);
       checkSize(groups);
@@ -93,12 +93,12 @@ function textOf(values: Row): string {
 }
 
 function checkSize({ size }: { readonly size: number }): void {
-  if (size > keptRowsMax)
-    throw new Error(`The query would keep more than ${keptRowsMax} rows in memory. Reduce them with WHERE.`);
+  if (size > bufferedRowsMax)
+    throw new Error(`The query would keep more than ${bufferedRowsMax} rows in memory. Reduce them with WHERE.`);
 }
 
 /** Indexes the rows of the right side by key, and then reads the left side. */
-async function* joined(step: Join, context: AtRest): RowBatches {
+async function* joined(step: Join, context: PullContext): RowBatches {
   const { left, right, kind, hasKeyColumn } = step;
   const others = await byKey(right, context);
   const met = new Set<Row>();
@@ -107,24 +107,24 @@ async function* joined(step: Join, context: AtRest): RowBatches {
     return hasKeyColumn ? [...row, key] : row;
   };
   const joinedTo = (row: Row): Row[] => {
-    const key = evaluated(left.on, row, context.log);
+    const key = evaluateOrLog(left.on, row, context.log);
     const matches = key === null ? [] : (others.get(textOf([key])) ?? []);
     for (const match of matches) met.add(match);
     if (matches.length === 0 && (kind === "left" || kind === "outer")) return [together(row, undefined, key)];
     return matches.map((match) => together(row, match, key));
   };
-  for await (const rows of rowsAtRest(left.step, context)) yield rows.flatMap(joinedTo);
+  for await (const rows of executePullStep(left.step, context)) yield rows.flatMap(joinedTo);
   if (kind !== "right" && kind !== "outer") return;
   const alone = [...others.values()].flat().filter((row) => !met.has(row));
-  yield* inBatches(alone, (row) => together(undefined, row, evaluated(right.on, row, context.log)));
+  yield* inBatches(alone, (row) => together(undefined, row, evaluateOrLog(right.on, row, context.log)));
 }
 
-async function byKey({ step, on }: JoinSide, context: AtRest): Promise<Map<string, Row[]>> {
+async function byKey({ step, on }: JoinSide, context: PullContext): Promise<Map<string, Row[]>> {
   const rowsByKey = new Map<string, Row[]>();
   const count = { size: 0 };
-  for await (const rows of rowsAtRest(step, context))
+  for await (const rows of executePullStep(step, context))
     for (const row of rows) {
-      const key = textOf([evaluated(on, row, context.log)]);
+      const key = textOf([evaluateOrLog(on, row, context.log)]);
       const same = rowsByKey.get(key);
       if (same === undefined) rowsByKey.set(key, [row]);
       else same.push(row);

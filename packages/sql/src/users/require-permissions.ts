@@ -1,23 +1,23 @@
 /** Checks a user's permissions for topics before a statement is carried out. */
-import type { Person, TopicUse } from "./person.ts";
+import type { AuthenticatedUser, TopicUse } from "./user.ts";
 
-export interface TopicWish extends Partial<TopicUse> {
+export interface RequiredTopicAccess extends Partial<TopicUse> {
   readonly deletes?: readonly string[];
 }
 
 /** Rejects with an Error that names the missing permission. Topics that do not exist need none. */
-export async function requireRights(
-  { principal, kafka }: Person,
-  { reads = [], writes = [], deletes = [] }: TopicWish,
+export async function requirePermissions(
+  { principal, kafka }: AuthenticatedUser,
+  { reads = [], writes = [], deletes = [] }: RequiredTopicAccess,
 ): Promise<void> {
-  const wanted = [
+  const required = [
     ...reads.map((name) => ({ name, operation: "READ" }) as const),
     ...writes.map((name) => ({ name, operation: "WRITE" }) as const),
     ...deletes.map((name) => ({ name, operation: "DELETE" }) as const),
   ];
-  const names = new Set(wanted.map(({ name }) => name));
+  const names = new Set(required.map(({ name }) => name));
   const own = new Map((await kafka.admin().acls.authorizedOperations([...names])).map((topic) => [topic.name, topic]));
-  for (const { name, operation } of wanted) {
+  for (const { name, operation } of required) {
     const topic = own.get(name);
     if (topic?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION" || topic?.operations?.has(operation) === true) continue;
     if (topic?.error !== undefined && topic.error.code !== "TOPIC_AUTHORIZATION_FAILED") throw topic.error;
@@ -26,7 +26,7 @@ export async function requireRights(
 }
 
 /** Whether the user has all permissions for the topics. In practice only super users do. */
-export async function mayDoEverything({ kafka }: Person, topics: readonly string[]): Promise<boolean> {
+export async function hasAllPermissions({ kafka }: AuthenticatedUser, topics: readonly string[]): Promise<boolean> {
   const own = await kafka.admin().acls.authorizedOperations(topics);
   return own.every(({ operations }) => operations !== undefined && operations.size >= topicOperations);
 }

@@ -9,39 +9,39 @@ import { printName } from "../../parser/names.ts";
 import { relationOf } from "../../plan/read-source.ts";
 import type { Source } from "../../sources/source.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import type { NamedKey } from "./key-lookup.ts";
+import type { LookupKey } from "./key-lookup.ts";
 
 /** Sends `POST /query-stream` to the endpoint with this JSON body, and returns the lines of the response. */
-export type AskServer = (question: {
+export type ForwardQuery = (request: {
   /** `host:port`, as the other server advertises it. */
   readonly endpoint: string;
   readonly body: string;
   readonly signal: AbortSignal;
 }) => AsyncIterable<string>;
 
-export type AskForKey = (source: Source, endpoint: string, key: NamedKey) => Promise<readonly Row[]>;
+export type RemoteKeyLookup = (source: Source, endpoint: string, key: LookupKey) => Promise<readonly Row[]>;
 
 /** Marks a forwarded request, so that it is not forwarded again. ksqlDB uses the same name. */
 const skipForwarding = "request.ksql.query.pull.skip.forwarding";
 
-export function isAskedByServer(properties: ReadonlyMap<string, string>): boolean {
+export function isForwardedRequest(properties: ReadonlyMap<string, string>): boolean {
   return properties.get(skipForwarding) === "true";
 }
 
 /** Columns that a store does not have. */
-export const recordPlaces: ReadonlySet<string> = new Set(["ROWPARTITION", "ROWOFFSET"]);
+export const recordPositionColumns: ReadonlySet<string> = new Set(["ROWPARTITION", "ROWOFFSET"]);
 
-export function keyAsker(ask: AskServer, signal: AbortSignal): AskForKey {
+export function createRemoteKeyLookup(send: ForwardQuery, signal: AbortSignal): RemoteKeyLookup {
   return async (source, endpoint, { condition }) => {
     const { columns } = relationOf(source, source.name);
-    const asked = columns.filter(({ name }) => !recordPlaces.has(name));
+    const selected = columns.filter(({ name }) => !recordPositionColumns.has(name));
     const written = (name: string): string => printName({ name });
-    const names = asked.map(({ name }) => written(name)).join(", ");
+    const names = selected.map(({ name }) => written(name)).join(", ");
     const sql = `SELECT ${names} FROM ${written(source.name)} WHERE ${condition};`;
     const body = JSON.stringify({ sql, properties: { [skipForwarding]: "true" } });
-    const readers = new Map(asked.map(({ name, type }) => [name, valueReader(type, name)]));
+    const readers = new Map(selected.map(({ name, type }) => [name, valueReader(type, name)]));
     const rows: Row[] = [];
-    for await (const line of ask({ endpoint, body, signal })) {
+    for await (const line of send({ endpoint, body, signal })) {
       // The first line has the names and types of the columns.
       if (line.startsWith('{"queryId"')) continue;
       if (!line.startsWith("[")) throw new Error(`${endpoint} responded: ${line}`);

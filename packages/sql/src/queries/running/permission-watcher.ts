@@ -4,26 +4,26 @@
  */
 import type { Kafka } from "@samsa/client";
 import type { Clock, Logger, Timer } from "@samsa/env";
-import type { ReadRules } from "../../people/person.ts";
+import type { AclLoader } from "../../users/user.ts";
 import type { RunningQuery } from "./running-query.ts";
 
 /** The longest time that a query runs after its author has lost a permission. */
-const lookMs = 2000;
+const checkIntervalMs = 2000;
 
-export interface RightsWatchOptions {
+export interface PermissionWatcherOptions {
   readonly kafka: Kafka;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly readRules: ReadRules;
+  readonly readRules: AclLoader;
   readonly queries: ReadonlyMap<string, RunningQuery>;
 }
 
-export class RightsWatch {
-  readonly #options: RightsWatchOptions;
+export class PermissionWatcher {
+  readonly #options: PermissionWatcherOptions;
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(options: RightsWatchOptions) {
+  constructor(options: PermissionWatcherOptions) {
     this.#options = options;
     this.#checkLater();
   }
@@ -34,7 +34,7 @@ export class RightsWatch {
   }
 
   #checkLater(): void {
-    if (!this.#isClosed) this.#timer = this.#options.clock.setTimer(lookMs, () => void this.#check());
+    if (!this.#isClosed) this.#timer = this.#options.clock.setTimer(checkIntervalMs, () => void this.#check());
   }
 
   async #check(): Promise<void> {

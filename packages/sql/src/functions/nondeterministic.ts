@@ -5,7 +5,7 @@ import { uuidText } from "./text/bytes-encodings.ts";
 
 const dayMs = 86_400_000;
 
-export function worldFunctions({ clock, random }: Pick<World, "clock" | "random">): readonly SqlFunction[] {
+export function nondeterministicFunctions({ clock, random }: Pick<World, "clock" | "random">): readonly SqlFunction[] {
   return [
     scalar("UNIX_DATE", [], "INT", () => Math.floor(clock.nowMs() / dayMs), {
       description: "The current date as the number of days since 1970-01-01, in UTC.",

@@ -2,7 +2,7 @@
  * Settings of ksqlDB and its Kafka clients that have no effect here. They are accepted with a warning, so that existing
  * scripts and clients work.
  */
-export const idleSettings: ReadonlySet<string> = new Set([
+export const ignoredSettings: ReadonlySet<string> = new Set([
   // Features of ksqlDB that are always on here.
   "ksql.create.or.replace.enabled",
   "ksql.headers.columns.enabled",

@@ -1,7 +1,7 @@
 /** The push and pull queries of this server that are currently being read. */
 import type { Statement } from "../parser/statement.ts";
 
-export interface ShownQuery {
+export interface TransientQuery {
   readonly id: string;
   readonly statementText: string;
   /** The query runs until it is closed. */
@@ -9,8 +9,8 @@ export interface ShownQuery {
   readonly ending: AbortController;
 }
 
-export class ShownQueries {
-  readonly #queries = new Map<string, ShownQuery>();
+export class TransientQueries {
+  readonly #queries = new Map<string, TransientQuery>();
 
   /** The statements of push queries by id. */
   get push(): ReadonlyMap<string, string> {
@@ -19,7 +19,7 @@ export class ShownQueries {
   }
 
   /** Registers the query while its items are read. */
-  async *follow<Item>(query: ShownQuery, items: AsyncIterable<Item>): AsyncGenerator<Item> {
+  async *follow<Item>(query: TransientQuery, items: AsyncIterable<Item>): AsyncGenerator<Item> {
     this.#queries.set(query.id, query);
     try {
       yield* items;

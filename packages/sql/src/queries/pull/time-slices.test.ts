@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { inTurns } from "./in-turns.ts";
+import { withTimeSlices } from "./time-slices.ts";
 
 async function* many(): AsyncGenerator<number> {
   for (let number = 0; number < 100_000; number++) yield number;
@@ -10,16 +10,16 @@ async function* many(): AsyncGenerator<number> {
 
 test("a pull query that reads many rows yields to the event loop", async () => {
   const { clock } = createRealWorld({ logger: silentLogger });
-  let turns = 0;
+  let timeSlice = 0;
   let isDone = false;
   const count = (): void => {
-    turns++;
+    timeSlice++;
     if (!isDone) setImmediate(count);
   };
   setImmediate(count);
   let sum = 0;
-  for await (const number of inTurns(many(), clock)) sum += number;
+  for await (const number of withTimeSlices(many(), clock)) sum += number;
   isDone = true;
   assert.equal(sum, (100_000 * 99_999) / 2);
-  assert(turns > 3, `${turns} turns`);
+  assert(timeSlice > 3, `${timeSlice} turns`);
 });

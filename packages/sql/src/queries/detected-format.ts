@@ -105,7 +105,7 @@ const others: readonly Guess[] = [
 /** The caller decodes these. */
 const withSchema: readonly Guess[] = ["AVRO", "JSON_SR", "PROTOBUF"].map((name) => ({ name, read: () => undefined }));
 
-export class GuessedFormat {
+export class DetectedFormat {
   readonly #common: readonly Guess[];
   /** The formats that fit all records so far; undefined before the first one. */
   #possible: readonly Guess[] | undefined;

@@ -2,7 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import type { Clock } from "@samsa/env";
 
-export interface TopicFigures {
+export interface TopicMetrics {
   readonly partitions: number;
   readonly replicas: number;
   readonly records: number;
@@ -15,11 +15,11 @@ export interface TopicFigures {
 const rateMs = 60_000;
 
 /** Metrics by topic name. Missing topics are omitted. */
-export async function topicFigures(
+export async function topicMetrics(
   kafka: Kafka,
   clock: Clock,
   names: Iterable<string>,
-): Promise<ReadonlyMap<string, TopicFigures>> {
+): Promise<ReadonlyMap<string, TopicMetrics>> {
   const { topics, records } = kafka.admin();
   const described = await topics.describe([...new Set(names)]);
   const found = described.flatMap((topic) => {
@@ -30,9 +30,9 @@ export async function topicFigures(
   const partitions = found.flatMap(({ name, partitions: all }) =>
     all.map((_, partition) => ({ topic: name, partition })),
   );
-  const places = ["earliest", "latest", clock.nowMs() - rateMs, "max-timestamp"] as const;
+  const timestamps = ["earliest", "latest", clock.nowMs() - rateMs, "max-timestamp"] as const;
   const [starts = [], ends = [], recent = [], newest = []] = await Promise.all(
-    places.map((place) => records.offsets(partitions, place)),
+    timestamps.map((position) => records.offsets(partitions, position)),
   );
   return new Map(
     found.map(({ name, partitions: all }) => {
@@ -47,8 +47,8 @@ export async function topicFigures(
         if (last !== undefined && last.error === undefined && last.timestamp >= 0)
           lastMs = Math.max(lastMs ?? 0, last.timestamp);
       }
-      const figures = { partitions: all.length, replicas: all[0]?.replicas.length ?? 0, records: count, lastMs };
-      return [name, { ...figures, recordsPerSecond: (recentCount * 1000) / rateMs }];
+      const metrics = { partitions: all.length, replicas: all[0]?.replicas.length ?? 0, records: count, lastMs };
+      return [name, { ...metrics, recordsPerSecond: (recentCount * 1000) / rateMs }];
     }),
   );
 }

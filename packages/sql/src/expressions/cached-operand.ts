@@ -3,15 +3,15 @@
  * number.
  */
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import type { Compiled } from "./compiled.ts";
+import type { CompiledExpression } from "./compiled.ts";
 
-export interface HeldValue {
+export interface CachedOperand {
   /** Returns the value of the last `take`. */
-  readonly value: Compiled;
+  readonly value: CompiledExpression;
   readonly take: (row: Row) => void;
 }
 
-export function held(value: Compiled): HeldValue {
+export function cachedOperand(value: CompiledExpression): CachedOperand {
   if (value.isLiteral) return { value, take: () => {} };
   let current: SqlValue = null;
   return {
