@@ -6,6 +6,7 @@ import { messageOf } from "@samsa/env";
 import { parseJson, printJson } from "@samsa/values";
 import { nestedFieldCount } from "../columns/nested-evolution.ts";
 import { LakeError } from "../lake-error.ts";
+import { missingRequiredColumns } from "../latest/required-columns.ts";
 import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 import { applyUpdates, type CommitRequirement, checkRequirements, type MetadataUpdate } from "../table/updates.ts";
@@ -141,6 +142,13 @@ function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[
   const hasSnapshot = currentSnapshot(changed) !== undefined || changed.snapshots.length === 0;
   if (!hasSchema || !hasSnapshot)
     throw new LakeError("refused", "The table would have no current schema or no current snapshot.");
+  const missingBefore = missingRequiredColumns(metadata);
+  const dropped = missingRequiredColumns(changed).find((name) => !missingBefore.includes(name));
+  if (dropped !== undefined)
+    throw new LakeError(
+      "refused",
+      `The column ${dropped} cannot be dropped: the table needs it to find the latest row of each key.`,
+    );
   return changed;
 }
 

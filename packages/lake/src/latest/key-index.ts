@@ -52,7 +52,8 @@ export class KeyIndex {
   #lastNumber = 0;
   #readDeletes = new Set<string>();
   #manifests: readonly ListedManifest[] = [];
-  #followed = { snapshot: "", sequenceNumber: 0 };
+  /** The id of the last snapshot that was applied, perhaps only in part. */
+  #followed = { snapshot: "", isComplete: false };
   /** The number of keys for which there was no room. */
   #refused = { snapshot: "", keys: 0 };
 
@@ -71,15 +72,12 @@ export class KeyIndex {
    * and with `LakeError` if there are too many keys.
    */
   async follow(metadata: TableMetadata): Promise<void> {
-    const snapshot = currentSnapshot(metadata);
-    const followed = {
-      snapshot: String(snapshot?.["snapshot-id"]),
-      sequenceNumber: snapshot?.["sequence-number"] ?? 0,
-    };
-    if (followed.snapshot === this.#refused.snapshot && this.#refused.keys > this.#keysMax()) throw fullError(metadata);
-    if (followed.snapshot === this.#followed.snapshot) return;
-    // Another engine has gone back to an earlier snapshot, whose files may have been forgotten.
-    if (followed.sequenceNumber < this.#followed.sequenceNumber) this.#clear();
+    const snapshot = String(currentSnapshot(metadata)?.["snapshot-id"]);
+    if (snapshot === this.#refused.snapshot && this.#refused.keys > this.#keysMax()) throw fullError(metadata);
+    if (snapshot === this.#followed.snapshot && this.#followed.isComplete) return;
+    // After a rollback, deleted rows are in the table again. Later commits do not change that.
+    if (!descendsFrom(metadata, this.#followed.snapshot)) this.#clear();
+    this.#followed = { snapshot, isComplete: false };
     const manifests = await currentManifests(this.#table.warehouse, metadata, this.#manifests);
     const entries = manifests.filter((each) => !isDeleteManifest(each)).flatMap((each) => each.entries);
     for (const entry of entries) this.#add(entry);
@@ -97,7 +95,7 @@ export class KeyIndex {
       }
     }
     this.#manifests = manifests;
-    this.#followed = followed;
+    this.#followed.isComplete = true;
   }
 
   #add({ data_file: { file_path: path, record_count: rows } }: ManifestEntry): void {
@@ -158,7 +156,7 @@ export class KeyIndex {
     this.#keepOnly(new Set());
     this.#readDeletes.clear();
     this.#manifests = [];
-    this.#followed = { snapshot: "", sequenceNumber: 0 };
+    this.#followed = { snapshot: "", isComplete: false };
   }
 
   find(key: string): KeyRow | undefined {
@@ -187,6 +185,15 @@ export class KeyIndex {
     this.#refused = { snapshot: String(currentSnapshot(metadata)?.["snapshot-id"]), keys: needed };
     throw fullError(metadata);
   }
+}
+
+/** Whether the current snapshot or one of its ancestors has the id. False if expired snapshots are between them. */
+function descendsFrom(metadata: TableMetadata, ancestor: string): boolean {
+  const parents = new Map(metadata.snapshots.map((each) => [String(each["snapshot-id"]), each["parent-snapshot-id"]]));
+  let id = String(metadata["current-snapshot-id"]);
+  // The count ends the loop if an engine has committed a cycle.
+  for (let steps = parents.size; steps > 0 && id !== ancestor && parents.has(id); steps--) id = String(parents.get(id));
+  return id === ancestor;
 }
 
 function fullError(metadata: TableMetadata): LakeError {

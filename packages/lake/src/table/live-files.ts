@@ -1,5 +1,5 @@
 /** The files of a snapshot. */
-import { type Cell, type Column, isSupported } from "../columns/column.ts";
+import { type Cell, type Column, childrenOf, isSupported } from "../columns/column.ts";
 import {
   entryStatus,
   type ManifestEntry,
@@ -85,9 +85,16 @@ export function isDeleteManifest({ manifest }: ListedManifest): boolean {
 
 /** Returns a test for data files whose rows can be written again without a loss. */
 export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) => boolean {
-  const areAllSupported = currentSchema(metadata).fields.every(isSupported);
-  return ({ data_file: { file_path: path, file_format: format } }) =>
-    fileCreationMs(path) !== undefined || (areAllSupported && format.toUpperCase() === "PARQUET");
+  const unsupported = new Set(idsOf(currentSchema(metadata).fields.filter((column) => !isSupported(column))));
+  return ({ data_file: { file_path: path, file_format: format, column_sizes: sizes } }) => {
+    if (fileCreationMs(path) === undefined) return unsupported.size === 0 && format.toUpperCase() === "PARQUET";
+    // A nested column can have become unsupported after Samsa wrote it. Files without sizes have no nested columns.
+    return !sizes?.some(({ key }) => unsupported.has(key));
+  };
+}
+
+function idsOf(columns: readonly Column[]): readonly number[] {
+  return columns.flatMap(({ id, type }) => [id, ...idsOf(childrenOf(type))]);
 }
 
 /** Yields the rows of a data file, except those at the positions `gone`, in parts. Throws if the file is corrupt. */

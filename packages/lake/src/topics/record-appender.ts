@@ -4,9 +4,11 @@ import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { evolveColumns } from "../columns/schema-evolution.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import type { ParquetFile } from "../files/parquet-file.ts";
+import { LakeError } from "../lake-error.ts";
 import { DeletionOrder } from "../latest/deletion-order.ts";
 import { KeyIndex } from "../latest/key-index.ts";
 import { type LatestRecords, latestRecords } from "../latest/latest-records.ts";
+import { missingRequiredColumns } from "../latest/required-columns.ts";
 import { isTruncated, truncationsIn, withTruncatedRows } from "../latest/truncations.ts";
 import { withUnchangedValues } from "../latest/unchanged-values.ts";
 import { widenColumns, widerTypes } from "../maintenance/widen-columns.ts";
@@ -118,6 +120,12 @@ export class RecordAppender {
       const scanner = new RowScanner(currentSchema(metadata).fields, { mapping, listed, isPlain });
       return { ...(await reader.read(behind, { decoder, scan: scanner.add.bind(scanner) })), scanned: scanner.file };
     }
+    const [missing] = missingRequiredColumns(metadata);
+    if (missing !== undefined)
+      throw new LakeError(
+        "refused",
+        `The column ${missing} was dropped from the table ${name}, which needs it to find the latest row of each key. samsa tables rebuild ${name} fills the table again, with only the records that the topic still has.`,
+      );
     await this.#keys.follow(metadata);
     for (;;) {
       const from = this.#deletions.readable(behind);
