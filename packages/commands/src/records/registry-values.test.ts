@@ -102,7 +102,7 @@ test("produce encodes JSON lines with the topic's latest schemas, and consume pr
   }
 });
 
-test("with a registry beside the node, pipes keep their bytes unless --registry is given", async () => {
+test("with a sidecar registry, produce and consume in a pipe leave bytes unchanged unless --registry is given", async () => {
   await using node = await startNode({ topics: { orders: 1 }, registry: true });
   const brokers = node.bootstrapServers;
   const type = { type: "record", name: "Order", fields: [{ name: "id", type: "int" }] };

@@ -21,7 +21,7 @@ const verdicts = readFileSync(join(import.meta.dirname, "testdata/verdicts.jsonl
 
 for (const format of ["AVRO", "JSON", "PROTOBUF"] as const) {
   test(`compatibility results for changes of ${format} schemas match Confluent's registry`, () => {
-    const rows = verdicts.filter((verdict) => verdict.format === format);
+    const rows = verdicts.filter((row) => row.format === format);
     assert(rows.length > 10);
     const parse = (schema: string) =>
       parseSchema({ schemaType: format, schema, references: [], dependencies: new Map() });

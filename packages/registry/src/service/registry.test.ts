@@ -182,7 +182,7 @@ test("with two registries acting as primary, each id has one schema and no schem
     return seed % bound;
   };
   topic.beforeAppend = () => {
-    if (draw(10) === 0) return "answer lost";
+    if (draw(10) === 0) return "response lost";
     if (draw(10) === 0) return "lost";
     return new Promise((resolve) => setImmediate(resolve, "stored"));
   };

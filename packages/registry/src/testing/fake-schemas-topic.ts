@@ -13,7 +13,7 @@ export class FakeSchemasTopic {
   #writer: object | undefined;
   #wakes: (() => void)[] = [];
   /** Called before records are stored. If the response is lost, the writer does not know whether they were. */
-  beforeAppend: () => "stored" | "lost" | "answer lost" | Promise<"stored"> = () => "stored";
+  beforeAppend: () => "stored" | "lost" | "response lost" | Promise<"stored"> = () => "stored";
 
   get records(): readonly ReadRecord[] {
     return this.#records;
@@ -55,7 +55,7 @@ export class FakeSchemasTopic {
         const outcome = await topic.beforeAppend();
         if (topic.#writer !== writer) throw new KafkaError("INVALID_PRODUCER_EPOCH", "another one writes");
         if (outcome !== "lost") topic.add(records);
-        if (outcome !== "stored") throw new KafkaError("TIMED_OUT", "no answer");
+        if (outcome !== "stored") throw new KafkaError("TIMED_OUT", "no response");
         return topic.#end;
       },
     };

@@ -223,7 +223,7 @@ test("a JSON Schema that the registry accepts validates values", () => {
   }
 });
 
-test("an Avro value that is larger than a slab is whole, also if its prefix does not fit into the rest of one", () => {
+test("an Avro value larger than the encoder's shared buffer is encoded completely, with its prefix", () => {
   const source = avro("string");
   const { encoder, prefix } = schemaWriterOf({ id: 1, guid: undefined, source });
   const slab = new Slab();

@@ -50,7 +50,7 @@ export async function runBrokers(
   const audit = options.auditLevel === undefined ? [] : ["--audit-level", options.auditLevel];
   const defaultLocation =
     file === undefined ? "tables" : request.names.includes("all") ? join(dirname(file), "tables") : undefined;
-  const tablesPlace =
+  const tablesLocation =
     new Map(overrides).get(tablesLocationKey) ?? (common.settings.has(tablesLocationKey) ? undefined : defaultLocation);
   const supervisor = new Supervisor({
     clock: world.clock,
@@ -61,7 +61,7 @@ export async function runBrokers(
       const args = [
         files.get(id) ?? "",
         ...given,
-        ...serverArgs(id, request, tablesPlace),
+        ...serverArgs(id, request, tablesLocation),
         "--log-level",
         options.logLevel,
         ...audit,
@@ -88,9 +88,10 @@ export async function runBrokers(
 }
 
 /** Only the first node has servers; they cover the whole cluster. Each node writes the tables whose topics it leads. */
-function serverArgs(id: number, request: ServerRequest, tablesPlace: string | undefined): readonly string[] {
+function serverArgs(id: number, request: ServerRequest, tablesLocation: string | undefined): readonly string[] {
   const isTablesFlag = id === firstNode && request.names.includes("tables");
-  const location = tablesPlace === undefined || /^\w+:\/\//.test(tablesPlace) ? tablesPlace : resolve(tablesPlace);
+  const location =
+    tablesLocation === undefined || /^\w+:\/\//.test(tablesLocation) ? tablesLocation : resolve(tablesLocation);
   const tables =
     location === undefined
       ? []

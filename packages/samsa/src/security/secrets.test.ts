@@ -155,7 +155,7 @@ test("errors for rejected changes do not contain the secret values", async () =>
   ] as const) {
     const { output } = await samsa(["configs", "alter", "broker", "1", setting]);
     assert.match(output, stderr);
-    search.mustNotBeIn(`the answer to ${setting.split("=")[0]}`, output);
+    search.mustNotBeIn(`the response to ${setting.split("=")[0]}`, output);
   }
   search.mustNotBeIn("what holds now", (await samsa(["configs", "describe", "broker", "1", "--all"])).output);
 });

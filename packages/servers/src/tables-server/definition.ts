@@ -54,7 +54,7 @@ export const tablesServer = defineServer<TablesSettings>({
     {
       key: "samsa.tables.topics",
       description:
-        "The topics that are tables, if the cluster's controllers are Apache Kafka's, which refuse `--table`.",
+        "The topics that are tables, if the cluster's controllers are Apache Kafka's, which refuse `samsa topics create --table`.",
     },
     ...tablesCatalogKeys,
   ],

@@ -55,7 +55,7 @@ export function toProtobufMessage(type: protobuf.Type, value: unknown, path: str
     else if (field.map) message[name] = mapOf(field, each, at, toMessage);
     else message[name] = toMessage(each, at);
   }
-  if (known < Object.keys(value).length) return toProtobufMessage(type, withOwnNames(type, value, path), path);
+  if (known < Object.keys(value).length) return toProtobufMessage(type, withCanonicalNames(type, value, path), path);
   checkPresence(type, message, path);
   return message;
 }
@@ -100,7 +100,7 @@ export function fieldNamed(type: protobuf.Type, name: string): protobuf.Field | 
 }
 
 /** In JSON, fields may also have the names of the schema: `unit_price` in place of `unitPrice`. */
-function withOwnNames(type: protobuf.Type, given: Values, path: string): Values {
+function withCanonicalNames(type: protobuf.Type, given: Values, path: string): Values {
   return Object.fromEntries(
     Object.entries(given).map(([name, each]) => {
       const own = fieldNamed(type, name)?.name;
