@@ -86,7 +86,7 @@ for (const [name, partition, isNeeded] of [
     const versions = new StoredVersions(table.store.warehouse, memoryTopic);
     const tables = { topicOf: () => memoryTopic, writerOf: () => ({ versions }), load: () => versions.load() };
     const request = { method: "POST", path: ["namespaces", "kafka", "tables", memoryTopic] };
-    const dropped = new Catalog(tables as never, () => 1).answer(
+    const dropped = new Catalog(tables as never, () => 1).handle(
       { ...request, query: new URLSearchParams(), body: JSON.stringify({ updates }) },
       { require: async () => {} } as never,
     );
