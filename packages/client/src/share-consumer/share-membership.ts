@@ -37,7 +37,7 @@ export function shareMembership(options: ShareMembershipOptions): EpochMembershi
     instanceId: undefined,
     nameOf: keyOf,
     waitsFor: () => false,
-    async send({ memberId, epoch, isJoining, owned }, deadline) {
+    async send({ memberId, epoch, isJoining, owned, tracked }, deadline) {
       if (epoch >= 0) topics.renew(cluster);
       const names = epoch < 0 ? [] : (topics.known(cluster) ?? (await topics.now(cluster, deadline)));
       const requested = names.join();
@@ -48,7 +48,7 @@ export function shareMembership(options: ShareMembershipOptions): EpochMembershi
         subscribedTopicNames: isNew ? [...names] : null,
       };
       const how = { deadline, purpose: `group of consumer ${settings.number}` } as const;
-      const response = await cluster.send({ group: groupId }, api, () => message, how);
+      const response = await cluster.send({ group: groupId }, api, tracked(() => message), how);
       if (response.errorCode !== errorCode.NONE)
         throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
       subscribed = requested;

@@ -203,6 +203,8 @@ async function printRecords(
   const consumer = kafka.consumer<ReadValue, ReadValue>(settings);
   const end = () => void consumer.close();
   const ignoreNoMore = terminal.onInterrupt(end);
+  // A member of a group must commit and leave, or its successor waits for its session and repeats its records.
+  const restoreTerminate = settings.group === undefined ? undefined : terminal.onTerminate?.(end);
   let isOver = false;
   const endInTime = () => {
     isOver = true;
@@ -230,7 +232,7 @@ async function printRecords(
   } finally {
     clearTimeout(timer);
     ignoreNoMore();
-    await consumer.close();
+    await consumer.close().finally(restoreTerminate);
     if (isOver) await printUnreadable(terminal, kafka, settings);
     terminal.writeMessage(`Processed a total of ${count} messages`);
   }

@@ -1,4 +1,5 @@
 /** The input and output of a command: the process's own streams, or a test's. */
+import { constants } from "node:os";
 import type { WriteStream } from "node:tty";
 import { linesWithoutControls } from "./readable.ts";
 
@@ -21,6 +22,8 @@ export interface Terminal {
   writeError(line: string): void;
   /** Calls `stop` on Ctrl-C, instead of ending the process at once. Returns a function that restores the default. */
   onInterrupt(stop: () => void): () => void;
+  /** The same for SIGTERM. The exit code remains that of the signal. */
+  onTerminate?(stop: () => void): () => void;
 }
 
 export interface Keyboard {
@@ -60,5 +63,13 @@ export const processTerminal: Terminal = {
   onInterrupt(stop) {
     process.once("SIGINT", stop);
     return () => void process.off("SIGINT", stop);
+  },
+  onTerminate(stop) {
+    const terminate = (): void => {
+      process.exitCode = 128 + constants.signals.SIGTERM;
+      stop();
+    };
+    process.once("SIGTERM", terminate);
+    return () => void process.off("SIGTERM", terminate);
   },
 };

@@ -46,8 +46,10 @@ export class NodeServers {
       siblingToken: world.random.bytes(siblingTokenBytes).toString("hex"),
       siblings: this.#servers,
     };
-    for (const planned of this.#planned)
+    for (const planned of this.#planned) {
+      if (planned.warning !== undefined) world.logger.warn(planned.warning);
       this.#servers.set(planned.definition.name, new NodeServer(planned, environment));
+    }
     const servers = [...this.#servers.values()];
     for (const server of servers) await server.attach();
     if (this.#planned.some(({ definition, isRequired }) => isRequired && definition.actsAsNode))

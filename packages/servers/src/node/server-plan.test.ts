@@ -81,3 +81,20 @@ test("an option of a server sets its key and starts the server", () => {
   assert.deepEqual(flagsOf(request), ["--connect", "--sql", "--web"]);
   assert.throws(() => start.parse(["--files", "a,b"], { from: "user" }), /without a comma/);
 });
+
+test("a server that would send passwords unencrypted at samsa.servers.host stays on loopback unless it is required by name", () => {
+  const container = {
+    listeners: "SASL_PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
+    "inter.broker.listener.name": "SASL_PLAINTEXT",
+    "listener.security.protocol.map": "SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+    "sasl.enabled.mechanisms": "PLAIN",
+    "sasl.mechanism.inter.broker.protocol": "PLAIN",
+    "listener.name.sasl_plaintext.plain.sasl.jaas.config":
+      'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
+    "samsa.servers.host": "0.0.0.0",
+    "samsa.tables.location": "lake",
+  };
+  assert.equal(shown({ ...container, "samsa.sql.port": "8088" }), "sql 8088!, tables 8181, console 0.0.0.0:9080");
+  assert.equal(shown(container, "sql", "tables"), "sql 0.0.0.0:8088!, tables 8181, console 0.0.0.0:9080");
+  assert.match(shown({ ...container, "samsa.tables.host": "0.0.0.0" }), /^tables 0\.0\.0\.0:8181/);
+});

@@ -54,6 +54,8 @@ export interface PlannedServer {
   readonly isRequested: boolean;
   /** Whether the start fails without it. A server that runs by default must not keep a second node from starting. */
   readonly isRequired: boolean;
+  /** For the log of the start. */
+  readonly warning?: string;
 }
 
 /** `flags`: names of servers, or `all`. Returns the servers that run. Throws `StartError` for an invalid value. */
@@ -69,10 +71,33 @@ export function planServers(config: BrokerConfig, flags: readonly string[], fold
       definition.flag !== undefined ||
       names.has(allServers) ||
       (isRequested && address.port >= 0 && properties.has(addressKeys(definition).port));
-    return [{ definition, address, settings, isRequested, isRequired }];
+    const server = { definition, address, settings, isRequested, isRequired };
+    return [isRequested && isRequired ? server : withUsableHost(config, server)];
   });
   // The servers are clients of the node's own broker.
   return config.list("process.roles").includes("broker") ? planned : [];
+}
+
+/**
+ * The image sets `samsa.servers.host`. A server that is refused there, because passwords would be sent unencrypted, must
+ * still do its work, such as writing tables.
+ */
+function withUsableHost(config: BrokerConfig, server: PlannedServer): PlannedServer {
+  const { definition, address, settings } = server;
+  if (address.host === defaultHost || config.layers.fixed.has(addressKeys(definition).host)) return server;
+  const refusalAt = (host: string): string | undefined => {
+    try {
+      definition.access(config, { ...address, host }, settings);
+      return undefined;
+    } catch (error) {
+      if (speaksForItself(error)) return error.message;
+      throw error;
+    }
+  };
+  const refusal = refusalAt(address.host);
+  if (refusal === undefined || refusalAt(defaultHost) !== undefined) return server;
+  const warning = `The ${definition.title} listens on ${defaultHost} instead of ${address.host}: ${refusal}`;
+  return { ...server, address: { ...address, host: defaultHost }, warning };
 }
 
 /** Throws `StartError` for an invalid value. */

@@ -9,7 +9,11 @@ const signals = ["SIGINT", "SIGTERM"] as const;
 
 export function endBySignalsAsProcessOne(): void {
   if (process.pid !== 1) return;
-  for (const signal of signals) process.on(signal, () => process.exit(128 + constants.signals[signal]));
+  for (const signal of signals)
+    process.on(signal, () => {
+      // A command with its own handler stops by itself, as it does in any other process.
+      if (process.listenerCount(signal) === 1) process.exit(128 + constants.signals[signal]);
+    });
 }
 
 export function restoreSignals(): void {

@@ -74,7 +74,7 @@ export const tablesServer = defineServer<TablesSettings>({
     const [first] = tablesOf(node);
     return (
       first &&
-      `Topics such as ${first.topic} are tables, but this node writes none, and retention keeps their records. --tables LOCATION sets their location`
+      `Topics such as ${first.topic} are tables, but this node writes none, and retention keeps their records. --tables LOCATION sets their location. If they were written with --all, start with --all again`
     );
   },
   attach,

@@ -78,9 +78,8 @@ export function streamsMembership(options: StreamsMembershipOptions): EpochMembe
       return true;
     },
     async send(member, deadline) {
-      const response = await cluster.send({ group: groupId }, api, () => message(options, member, endpointsEpoch), {
-        deadline,
-      });
+      const messageOf = member.tracked(() => message(options, member, endpointsEpoch));
+      const response = await cluster.send({ group: groupId }, api, messageOf, { deadline });
       if (response.errorCode === errorCode.INVALID_REQUEST && member.isJoining && !wasGraphRefused) {
         wasGraphRefused = true;
         await options.graphRefused(deadline);

@@ -14,6 +14,7 @@ import { SubscribedTopics } from "../subscribed-topics.ts";
 import { consumerMembership } from "./consumer-membership.ts";
 
 interface Heartbeat {
+  readonly memberEpoch: number;
   readonly subscribedTopicNames: readonly string[] | null;
   readonly rebalanceTimeoutMs?: number;
   readonly topicPartitions: readonly { readonly partitions: readonly number[] }[] | null;
@@ -59,3 +60,35 @@ test("after a lost heartbeat response, the next heartbeat reports the member's f
   // Only a heartbeat with everything in it is answered with the assignment once more.
   assert.deepEqual(isCompleteBatch.slice(0, 5), [true, true, false, false, true]);
 });
+
+for (const [condition, isSent, expected] of [
+  ["whose join has no response yet sends a leave", true, [0, -1]],
+  ["whose join is not sent yet sends no leave", false, []],
+] as const)
+  test(`a closing member ${condition}`, async () => {
+    const epochs: number[] = [];
+    const joining = Promise.withResolvers<void>();
+    const cluster = {
+      world: createRealWorld({ logger: silentLogger }),
+      metadata: { topics: new Map([[topic.name, topic]]), errors: new Map() },
+      persist: (_what: string, _deadline: unknown, attempt: () => Promise<unknown>) => attempt(),
+      async send(_target: unknown, _api: unknown, messageOf: MessageOf<Heartbeat>, how: { deadline: Deadline }) {
+        const isJoin = epochs.length === 0;
+        if (isSent) epochs.push((messageOf(1) as Heartbeat).memberEpoch);
+        joining.resolve();
+        return isJoin ? how.deadline.within(new Promise(() => {}), "no response") : response;
+      },
+    };
+    const membership = consumerMembership({
+      cluster: cluster as unknown as Cluster,
+      logger: silentLogger,
+      settings: consumerSettings({ group: "g" }, 1),
+      groupId: "g",
+      topics: new SubscribedTopics("orders", silentLogger),
+    });
+    membership.start({ assigned() {}, revoked: async () => {}, lost() {}, failed: joining.reject });
+    await joining.promise;
+    const deadline = new Deadline(cluster.world.clock, 1000);
+    await membership.leave(deadline);
+    assert.deepEqual([epochs, deadline.isOver], [expected, false]);
+  });

@@ -42,7 +42,8 @@ export function consumerMembership(options: ConsumerMembershipOptions): EpochMem
         : () => ({ subscribedTopicNames: null });
       const limited = pattern === undefined ? api : { ...api, lowestVersion: patternVersion };
       const how = { deadline, purpose: `group of consumer ${settings.number}` } as const;
-      const response = await cluster.send({ group: groupId }, limited, message(options, member, subscription), how);
+      const messageOf = member.tracked(message(options, member, subscription));
+      const response = await cluster.send({ group: groupId }, limited, messageOf, how);
       if (response.errorCode !== errorCode.NONE)
         throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
       subscribed = requested;

@@ -31,6 +31,8 @@ export interface MemberState<Part> {
   readonly isJoining: boolean;
   /** The parts that the member has; null if they have not changed since the last heartbeat. */
   readonly owned: readonly Part[] | null;
+  /** Wraps the function that creates the request, so that the member knows when it is written to a connection. */
+  readonly tracked: <Request>(messageOf: (version: number) => Request) => (version: number) => Request;
 }
 
 export interface HeartbeatResult<Part> {
@@ -64,6 +66,8 @@ export class EpochMembership<Part> implements Membership<Part> {
   #intervalMs = soonMs;
   /** True if the next heartbeat must list the parts that the member has. */
   #mustSendOwned = true;
+  /** True if the group may have this member: a join takes effect even if its response never arrives. */
+  #mayBeMember = false;
   /** Aborts the requests to the group when the member leaves. */
   #leaving = new AbortController();
   #isOver = false;
@@ -129,10 +133,14 @@ export class EpochMembership<Part> implements Membership<Part> {
 
   /** Never rejects. */
   async #sendLeave(deadline: Deadline): Promise<void> {
-    if (this.#epoch === joiningEpoch) return;
+    if (!this.#mayBeMember) return;
+    const { clock } = this.#group.cluster.world;
+    const isUnconfirmed = this.#epoch === joiningEpoch;
+    const limit = isUnconfirmed ? new Deadline(clock, Math.min(deadline.leftMs, leaveMsMax)) : deadline;
     this.#epoch = this.#group.instanceId === undefined ? leavingEpoch : awayEpoch;
-    await this.#send(deadline).catch(() => {});
+    await this.#send(limit).catch(() => {});
     this.#epoch = joiningEpoch;
+    this.#mayBeMember = false;
   }
 
   async #run(owner: AssignmentOwner<Part>): Promise<void> {
@@ -140,6 +148,7 @@ export class EpochMembership<Part> implements Membership<Part> {
       try {
         const response = await this.#send(this.#deadline());
         this.#epoch = response.memberEpoch;
+        this.#mayBeMember = true;
         this.#intervalMs = response.heartbeatIntervalMs;
         this.#mustSendOwned = false;
         if (response.assignment !== null) await this.#take(owner, await this.#aliveDuring(response.assignment()));
@@ -160,6 +169,7 @@ export class EpochMembership<Part> implements Membership<Part> {
       const lost = this.#owned;
       this.#owned = [];
       this.#epoch = joiningEpoch;
+      this.#mayBeMember = false;
       if (lost.length > 0) owner.lost(lost);
       return;
     }
@@ -205,6 +215,10 @@ export class EpochMembership<Part> implements Membership<Part> {
       epoch: this.#epoch,
       isJoining: this.#epoch === joiningEpoch,
       owned: this.#mustSendOwned && !isKeepAlive ? this.#owned : null,
+      tracked: (messageOf) => (version) => {
+        if (this.#epoch === joiningEpoch) this.#mayBeMember = true;
+        return messageOf(version);
+      },
     });
     return cluster.persist(
       `heartbeat to group ${groupId}`,
