@@ -12,4 +12,4 @@ export { Warehouse } from "./table/warehouse.ts";
 export type { CatalogPermissions } from "./topics/permissions.ts";
 export { Tables, type TopicTable } from "./topics/tables.ts";
 export { registryValues } from "./values/registry-values.ts";
-export { jsonValues } from "./values/value-reader.ts";
+export { jsonValues, type ValueReader } from "./values/value-reader.ts";

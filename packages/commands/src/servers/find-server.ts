@@ -169,7 +169,10 @@ export function registryOptionsOf({ url, access: { login, ca } }: FoundServer): 
   };
 }
 
-async function listeningServer(kafka: Kafka, search: Search): Promise<ClusterServer & { readonly url: string }> {
+type ClusterSearch = Omit<Search, "options" | "terminal">;
+
+/** Waits for a server that is starting. Rejects with `ServerNotFoundError` or the client's error. */
+export async function listeningServer(kafka: Kafka, search: ClusterSearch): Promise<ClusterServer & { readonly url: string }> {
   const { kind, waitsForIdle = false, isOptional = false } = search;
   const endMs = performance.now() + startWait.msMax;
   let queriesAllBrokers = false;
@@ -196,7 +199,7 @@ async function listeningServer(kafka: Kafka, search: Search): Promise<ClusterSer
   }
 }
 
-function noServer(brokers: readonly ClusterBroker[], { kind, urlOption }: Search): ServerNotFoundError {
+function noServer(brokers: readonly ClusterBroker[], { kind, urlOption }: ClusterSearch): ServerNotFoundError {
   const { name, title, flag } = kind;
   const elsewhere = `${urlOption} names one that runs elsewhere.`;
   const servers = brokers.flatMap(({ servers: own = [] }) => own.filter((server) => server.name === name));

@@ -2,11 +2,10 @@
 
 import { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
-import { jsonValues, registryValues, StoredVersions, Tables, type TableVersions } from "@samsa/lake";
-import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
-import { SchemaStore } from "@samsa/registry/values";
+import { StoredVersions, Tables, type TableVersions } from "@samsa/lake";
 import { listenAt } from "../http-security/api-server.ts";
 import { type OpenServer, registryOptionsOf, type ServerContext } from "../server-setup/setup.ts";
+import { clusterValues, valuesAt } from "./cluster-values.ts";
 import type { TablesSettings } from "./definition.ts";
 import type { FromTables, TopicsMessage } from "./messages.ts";
 import { openCatalog } from "./open-catalog.ts";
@@ -26,7 +25,7 @@ export async function open(
   const tables = new Tables({
     ...{ world, kafka, commitIntervalMs, logDirectories },
     versionsOf: catalog === undefined ? openPlace(place, world) : openCatalog(catalog, world),
-    values: registry ? registryValues(schemasAt(registry, world)) : jsonValues,
+    values: registry ? valuesAt(registry, world) : clusterValues(kafka, own, world),
     committed: ({ topicId }, offsets) => node.send({ kind: "table written", topicId, offsets } satisfies FromTables),
   });
   // The catalog must know the tables before it listens.
@@ -54,8 +53,4 @@ export async function open(
 function openPlace(place: string, world: World): (table: string) => TableVersions {
   const warehouse = openWarehouse(place, world);
   return (table) => new StoredVersions(warehouse, table);
-}
-
-function schemasAt(options: RegistryOptions, world: World): SchemaStore {
-  return new SchemaStore(new RegistryApi(world, world.logger, registrySettings(options, world.logger)), world.clock);
 }

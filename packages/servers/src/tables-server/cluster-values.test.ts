@@ -1,0 +1,36 @@
+/** A node without a registry decodes the records of tables with the registry that its cluster reports. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { schemaPlaceOf } from "@samsa/registry/values";
+import { startNode } from "samsa";
+import { clusterValues } from "./cluster-values.ts";
+
+const world = createRealWorld({ logger: silentLogger });
+/** The Avro integer 7 with schema 1. */
+const reference = schemaPlaceOf(Buffer.from([0, 0, 0, 0, 1, 14]), undefined);
+
+test("a record with a schema is decoded with the cluster's registry, with the node's login", async () => {
+  await using node = await startNode({ registry: true, users: { anna: "secret" } });
+  await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
+  const registered = await world.http.request({
+    method: "POST",
+    url: new URL("/subjects/orders-value/versions", node.registryAddress),
+    headers: { "content-type": "application/json", authorization: `Basic ${btoa("anna:secret")}` },
+    body: JSON.stringify({ schema: '"int"' }),
+    responseBytesMax: 10_000,
+  });
+  assert.equal(registered.status, 200);
+  const values = clusterValues(kafka, node.clientOptions, world);
+  await values.load(reference);
+  assert.partialDeepStrictEqual([values.hasRegistry, values.decode(reference)], [true, { plain: 7 }]);
+});
+
+test("in a cluster without a registry, a record with a schema does not wait", async () => {
+  await using node = await startNode();
+  await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
+  const values = clusterValues(kafka, node.clientOptions, world);
+  await values.load(reference);
+  assert.deepEqual([values.hasRegistry, values.decode(reference)], [false, undefined]);
+});

@@ -1,0 +1,69 @@
+/**
+ * Decodes the records of tables with the registry of another node. Any node may write a table, but often only one runs
+ * a registry, and without it a record with a schema becomes a row of nulls.
+ */
+import type { Kafka, KafkaOptions } from "@samsa/client";
+import { listeningServer, NoServer, serverKinds } from "@samsa/commands/servers";
+import { messageOf, type World } from "@samsa/env";
+import { LakeError, registryValues, type ValueReader } from "@samsa/lake";
+import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
+import { SchemaStore } from "@samsa/registry/values";
+import { isLoopback } from "../http-security/open-listener.ts";
+
+/** How long it is remembered that the cluster has no registry: binary records may look as if they had a schema. */
+const missingMs = 1000;
+
+export function valuesAt(options: RegistryOptions, world: World): ValueReader {
+  const api = new RegistryApi(world, world.logger, registrySettings(options, world.logger));
+  return registryValues(new SchemaStore(api, world.clock));
+}
+
+/** `own`: the node's login. `load` rejects with `LakeError` while the cluster has a registry that is unusable. */
+export function clusterValues(kafka: Kafka, own: KafkaOptions, world: World): ValueReader {
+  let found: ValueReader | undefined;
+  let searching: Promise<void> | undefined;
+  let missingUntilMs = Number.NEGATIVE_INFINITY;
+
+  function search(): Promise<void> | undefined {
+    if (found !== undefined || world.clock.monotonicMs() < missingUntilMs) return undefined;
+    searching ??= findRegistry(kafka, own)
+      .then((options) => {
+        found = options && valuesAt(options, world);
+        missingUntilMs = world.clock.monotonicMs() + missingMs;
+      })
+      .finally(() => {
+        searching = undefined;
+      });
+    return searching;
+  }
+
+  // A table that has used a registry waits without calling `load`, so its check starts the search.
+  const hasRegistry = (): boolean => {
+    search()?.catch(() => {});
+    return found !== undefined;
+  };
+  hasRegistry();
+  return {
+    get hasRegistry() {
+      return hasRegistry();
+    },
+    load: (reference) => search()?.then(() => found?.load(reference)) ?? found?.load(reference),
+    decode: (reference) => found?.decode(reference),
+  };
+}
+
+async function findRegistry(kafka: Kafka, { sasl, tls }: KafkaOptions): Promise<RegistryOptions | undefined> {
+  try {
+    const search = { kind: serverKinds.registry, urlOption: "samsa.tables.registry", isOptional: true };
+    const { url, requiresLogin } = await listeningServer(kafka, search);
+    if (!requiresLogin) return { url };
+    if (sasl === undefined || !("username" in sasl))
+      throw new Error(`${url} requires a password, and this node has none. Start the node with --registry.`);
+    if (!url.startsWith("https:") && !isLoopback(new URL(url).hostname))
+      throw new Error(`${url} does not encrypt passwords. Start the node with --registry.`);
+    return { url, username: sasl.username, password: sasl.password, ...(typeof tls === "object" ? { tls } : {}) };
+  } catch (error) {
+    if (error instanceof NoServer && (error.reason === "none" || error.reason === "unknown")) return undefined;
+    throw new LakeError("waiting", `The table waits for the schema registry of the cluster: ${messageOf(error)}`);
+  }
+}
