@@ -48,7 +48,12 @@ export function shareMembership(options: ShareMembershipOptions): EpochMembershi
         subscribedTopicNames: isNew ? [...names] : null,
       };
       const how = { deadline, purpose: `group of consumer ${settings.number}` } as const;
-      const response = await cluster.send({ group: groupId }, api, tracked(() => message), how);
+      const response = await cluster.send(
+        { group: groupId },
+        api,
+        tracked(() => message),
+        how,
+      );
       if (response.errorCode !== errorCode.NONE)
         throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
       subscribed = requested;

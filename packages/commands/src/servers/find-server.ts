@@ -172,7 +172,10 @@ export function registryOptionsOf({ url, access: { login, ca } }: FoundServer): 
 type ClusterSearch = Omit<Search, "options" | "terminal">;
 
 /** Waits for a server that is starting. Rejects with `ServerNotFoundError` or the client's error. */
-export async function listeningServer(kafka: Kafka, search: ClusterSearch): Promise<ClusterServer & { readonly url: string }> {
+export async function listeningServer(
+  kafka: Kafka,
+  search: ClusterSearch,
+): Promise<ClusterServer & { readonly url: string }> {
   const { kind, waitsForIdle = false, isOptional = false } = search;
   const endMs = performance.now() + startWait.msMax;
   let queriesAllBrokers = false;

@@ -1,3 +1,3 @@
 export { describeServers } from "./cluster-servers.ts";
-export { parseTokenUserName } from "./token-login.ts";
 export { listeningServer, ServerNotFoundError, serverKinds } from "./find-server.ts";
+export { parseTokenUserName } from "./token-login.ts";

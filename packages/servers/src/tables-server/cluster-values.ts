@@ -3,7 +3,7 @@
  * a registry, and without it a record with a schema becomes a row of nulls.
  */
 import type { Kafka, KafkaOptions } from "@samsa/client";
-import { listeningServer, NoServer, serverKinds } from "@samsa/commands/servers";
+import { listeningServer, ServerNotFoundError, serverKinds } from "@samsa/commands/servers";
 import { messageOf, type World } from "@samsa/env";
 import { LakeError, registryValues, type ValueReader } from "@samsa/lake";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
@@ -55,7 +55,14 @@ export function clusterValues(kafka: Kafka, own: KafkaOptions, world: World): Va
 async function findRegistry(kafka: Kafka, { sasl, tls }: KafkaOptions): Promise<RegistryOptions | undefined> {
   try {
     const search = { kind: serverKinds.registry, urlOption: "samsa.tables.registry", isOptional: true };
-    const { url, requiresLogin } = await listeningServer(kafka, search);
+    const server = await listeningServer(kafka, search).catch(async (error: unknown) => {
+      if (!(error instanceof ServerNotFoundError) || (error.reason !== "none" && error.reason !== "unknown"))
+        throw error;
+      if (error.reason === "none") await refuseFencedBrokers(kafka);
+      return undefined;
+    });
+    if (server === undefined) return undefined;
+    const { url, requiresLogin } = server;
     if (!requiresLogin) return { url };
     if (sasl === undefined || !("username" in sasl))
       throw new Error(`${url} requires a password, and this node has none. Start the node with --registry.`);
@@ -63,7 +70,16 @@ async function findRegistry(kafka: Kafka, { sasl, tls }: KafkaOptions): Promise<
       throw new Error(`${url} does not encrypt passwords. Start the node with --registry.`);
     return { url, username: sasl.username, password: sasl.password, ...(typeof tls === "object" ? { tls } : {}) };
   } catch (error) {
-    if (error instanceof NoServer && (error.reason === "none" || error.reason === "unknown")) return undefined;
     throw new LakeError("waiting", `The table waits for the schema registry of the cluster: ${messageOf(error)}`);
   }
+}
+
+/** A broker that is down reports no servers, so it may be the one with the registry. */
+async function refuseFencedBrokers(kafka: Kafka): Promise<void> {
+  const [schemas] = await kafka.admin().topics.describe(["_schemas"]);
+  if (schemas?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return;
+  const { brokers } = await kafka.admin().cluster.describe({ includeFenced: true });
+  const fenced = brokers.find(({ isFenced }) => isFenced);
+  if (fenced !== undefined)
+    throw new Error(`broker ${fenced.id} is down, and no other runs one. samsa.tables.registry names one.`);
 }
