@@ -90,7 +90,7 @@ function withUsableHost(config: BrokerConfig, server: PlannedServer): PlannedSer
       definition.access(config, { ...address, host }, settings);
       return undefined;
     } catch (error) {
-      if (speaksForItself(error)) return error.message;
+      if (isUserFacingError(error)) return error.message;
       throw error;
     }
   };

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { schemaPlaceOf } from "@samsa/registry/values";
+import { readSchemaPrefix } from "@samsa/registry/values";
 import { startNode } from "samsa";
 import { clusterValues } from "./cluster-values.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 /** The Avro integer 7 with schema 1. */
-const reference = schemaPlaceOf(Buffer.from([0, 0, 0, 0, 1, 14]), undefined);
+const reference = readSchemaPrefix(Buffer.from([0, 0, 0, 0, 1, 14]), undefined);
 
 test("a record with a schema is decoded with the cluster's registry, with the node's login", async () => {
   await using node = await startNode({ registry: true, users: { anna: "secret" } });
