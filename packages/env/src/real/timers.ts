@@ -4,7 +4,7 @@
  */
 
 // Copied now, because `node:test` and Vitest also replace the module's functions later.
-const timers = process.getBuiltinModule("node:timers");
+const timers: typeof import("node:timers") = process.getBuiltinModule("node:timers");
 export const setTimeout: typeof timers.setTimeout = timers.setTimeout;
 export const clearTimeout: typeof timers.clearTimeout = timers.clearTimeout;
 export const setImmediate: typeof timers.setImmediate = timers.setImmediate;
