@@ -173,19 +173,22 @@ test("an OAuth token that the catalog rejects is renewed", async () => {
 test("an invalid catalog setting is reported by name, with the catalog's error message", async () => {
   const lake = new Lake();
   const refusals = [
-    [{ url: "http://nowhere/api" }, /^samsa\.tables\.place: http:\/\/nowhere does not respond: getaddrinfo ENOTFOUND$/],
+    [
+      { url: "http://nowhere/api" },
+      /^samsa\.tables\.location: http:\/\/nowhere does not respond: getaddrinfo ENOTFOUND$/,
+    ],
     [
       { url: "http://catalog/wrong", login: "token-0" },
-      /^samsa\.tables\.place: there is no Iceberg catalog at .* \(HTTP 404\)$/,
+      /^samsa\.tables\.location: there is no Iceberg catalog at .* \(HTTP 404\)$/,
     ],
     [{ tokenUrl: "http://nowhere/token" }, /^samsa\.tables\.catalog\.oauth2\.server\.uri: http:\/\/nowhere /],
-    [{ warehouse: "shoo" }, /^samsa\.tables\.catalog\.warehouse=shoo: .* says: HTTP 404 No warehouse$/],
-    [{ warehouse: undefined }, /^samsa\.tables\.catalog\.warehouse is not set: .* says: HTTP 404 No warehouse$/],
+    [{ warehouse: "shoo" }, /^samsa\.tables\.catalog\.warehouse=shoo: .* responded: HTTP 404 No warehouse$/],
+    [{ warehouse: undefined }, /^samsa\.tables\.catalog\.warehouse is not set: .* responded: HTTP 404 No warehouse$/],
     [
       { login: "samsa:wrong" },
       /^The token request to http:\/\/catalog\/api\/v1\/oauth\/tokens with LOGIN failed: HTTP 401 invalid_client$/,
     ],
-    [{ login: "wrong" }, /^LOGIN is wrong: .* says: HTTP 401 Not authorized$/],
+    [{ login: "wrong" }, /^LOGIN is wrong: .* responded: HTTP 401 Not authorized$/],
     [{ login: "two words" }, /^LOGIN must be a token, or CLIENT_ID:CLIENT_SECRET$/],
     [{ login: "" }, /^SAMSA_TABLES_LOGIN is not set: .* HTTP 401 Not authorized$/],
   ] as const;

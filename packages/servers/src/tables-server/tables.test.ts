@@ -135,11 +135,11 @@ test("other engines change tables, but not which records they have", () =>
     assert.match((await ask("POST", orders, { updates })).body.error.message, /no current schema/);
     assert.match(
       (await ask("POST", orders, { updates: [{ action: "add-snapshot" }] })).body.error.message,
-      /not complete/,
+      /is incomplete/,
     );
     const schema = { type: "struct", fields: [{ id: 9, name: "tags", type: { type: "list" } }] };
     const incomplete = [{ action: "add-schema", schema, "last-column-id": 9 }];
-    assert.match((await ask("POST", orders, { updates: incomplete })).body.error.message, /not complete/);
+    assert.match((await ask("POST", orders, { updates: incomplete })).body.error.message, /is incomplete/);
     assert.match((await ask("DELETE", orders)).body.error.message, /Create a table from a topic/);
   }));
 

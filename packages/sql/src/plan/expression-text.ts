@@ -6,7 +6,7 @@ import { findColumn, type Relation } from "./relation.ts";
 
 /** Names that are not columns stay, such as lambda parameters and units of time. */
 export function expressionText(expression: Expression, relation: Pick<Relation, "columns">): string {
-  return printExpression(placed(expression, relation, new Set()));
+  return printExpression(withColumnIndexes(expression, relation, new Set()));
 }
 
 export function columnText(index: number): string {
@@ -14,11 +14,15 @@ export function columnText(index: number): string {
 }
 
 /** `bound` are the parameters of enclosing lambdas. */
-function placed(expression: Expression, relation: Pick<Relation, "columns">, bound: ReadonlySet<string>): Expression {
+function withColumnIndexes(
+  expression: Expression,
+  relation: Pick<Relation, "columns">,
+  bound: ReadonlySet<string>,
+): Expression {
   return replaceSubexpressions(expression, (part) => {
     if (part.type === "lambda") {
       const inner = new Set([...bound, ...part.parameters.map(({ name }) => name)]);
-      return { ...part, body: placed(part.body, relation, inner) };
+      return { ...part, body: withColumnIndexes(part.body, relation, inner) };
     }
     // COUNT() means the same as COUNT(*).
     if (part.type === "call" && part.arguments.length === 0) return { ...part, arguments: "*" };

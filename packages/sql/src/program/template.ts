@@ -60,7 +60,7 @@ function tokensOfPiece(piece: string, at: number, text: string): Token[] {
   }
 }
 
-type Place = Pick<Token, "start" | "end">;
+type TextRange = Pick<Token, "start" | "end">;
 
 function isBehindIn(tokens: readonly Token[]): boolean {
   const [before, last] = tokens.slice(-2);
@@ -68,7 +68,7 @@ function isBehindIn(tokens: readonly Token[]): boolean {
 }
 
 /** Returns undefined if the type has no literal. */
-function literalOf(value: unknown, range: Place): Token[] | undefined {
+function literalOf(value: unknown, range: TextRange): Token[] | undefined {
   const token = (kind: Token["kind"], written: string): Token => ({ kind, value: written, ...range });
   if (typeof value === "string") return [token("text", value)];
   if (value === null || typeof value === "boolean") return [token("word", String(value).toUpperCase())];
@@ -92,7 +92,7 @@ function literalOf(value: unknown, range: Place): Token[] | undefined {
   return isMoment(value) ? [token("text", value.toISOString())] : undefined;
 }
 
-function listOf(values: readonly unknown[], range: Place): Token[] | undefined {
+function listOf(values: readonly unknown[], range: TextRange): Token[] | undefined {
   const tokens: Token[] = [];
   for (const value of values) {
     const literal = literalOf(value, range);
