@@ -13,14 +13,13 @@ import {
   placeholderTest,
   type RecordTypes,
   rowTypeOfEnvelope,
-  type Type,
 } from "@samsa/values";
 import type { Envelope } from "../sources/source.ts";
 import { type DecodedDocument, documentReader, jsonDocuments, memoizeByType } from "./documents.ts";
 import { formatOf } from "./format-of.ts";
 import type { FormatColumn, FormatSettings, RowFormat } from "./row-format.ts";
-import { fieldsOfColumns } from "./typed/aligned-types.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
+import { renamedColumns, unreadKeyFields } from "./typed/unread-fields.ts";
 
 /** The column that gets the operation of Debezium's envelope. */
 export const operationColumn = "__OP";
@@ -60,11 +59,7 @@ export function databaseKeyReader(
   if (documentOf === undefined) return formatOf(settings, columns, "key").decode;
   const options = { written: types?.key };
   const [readStruct, readBare] = [documentReader(columns, true, options), documentReader(columns, false, options)];
-  const misfitOf = memoizeByType((type) => {
-    const unread = unreadFields(type, columns);
-    if (unread === "") return undefined;
-    return `The key also has ${unread}, which the PRIMARY KEY lacks. Rows that differ only there replace each other.`;
-  });
+  const misfitOf = memoizeByType((type) => unreadKeyFields(type, columns));
   return (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
     const misfit = isPrimary ? misfitOf(types?.key ?? document.type) : undefined;
@@ -103,29 +98,6 @@ export function databaseValueReader(
     else if (plain.op !== "d" && plain.op !== "t") throw new Error(`The change '${plain.op}' has no row in after.`);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
   };
-}
-
-/** The names of the fields that no column reads. */
-function unreadFields(type: Type | undefined, columns: readonly FormatColumn[]): string {
-  if (type?.kind !== "struct") return "";
-  const read = new Set(fieldsOfColumns(type.fields, columns));
-  return namesOf(type.fields.filter((field) => !read.has(field)));
-}
-
-const namesOf = (list: readonly { readonly name: string }[]): string => list.map(({ name }) => name).join(", ");
-
-/** A missing field alone is no misfit: the row is older than its column, or the database has dropped that. */
-function renamedColumns(
-  type: Type | undefined,
-  columns: readonly FormatColumn[],
-  keys: readonly FormatColumn[],
-): string | undefined {
-  if (type?.kind !== "struct") return undefined;
-  const fields = fieldsOfColumns(type.fields, columns);
-  const missing = namesOf(columns.filter((_, index) => fields[index] === undefined));
-  const unread = unreadFields(type, [...keys, ...columns]);
-  if (missing === "" || unread === "") return undefined;
-  return `The row has no field for ${missing}, which is NULL. It may have been renamed: no column reads ${unread}.`;
 }
 
 function guardOf(types: RecordTypes | undefined, notes: RecordMetadata): ColumnReaderWrapper {

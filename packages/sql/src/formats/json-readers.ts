@@ -4,6 +4,7 @@
  */
 import { isExactNumber, isPlainObject, printJson, type Type } from "@samsa/values";
 import { parseDecimal, rescale } from "../values/decimals.ts";
+import { droppedField, textLosses } from "../values/insert-losses.ts";
 import { type SqlType, type StructField, typeText } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
@@ -13,7 +14,7 @@ import { fieldsOfColumns } from "./typed/aligned-types.ts";
 import { type ColumnReaderWrapper, type ColumnsReader, type PlainReader, typedReader } from "./typed/typed-readers.ts";
 
 export interface JsonOptions extends ReadOptions {
-  /** Only in an inserted row may a text stand for a BOOLEAN. */
+  /** In an inserted row a text may stand for a BOOLEAN, and ignored fields and digits are reported. */
   readonly isInserted?: boolean;
   /** For the outermost fields. */
   readonly guard?: ColumnReaderWrapper;
@@ -73,7 +74,7 @@ const spellingsMax = 1_000;
 
 /**
  * Reads the fields of an object into a row. Names are case-insensitive. The first of several fields with the same name
- * wins, unless columns differ only in case, too.
+ * wins. A field with the exact name of a column fills only that one.
  */
 export function fieldsReader(
   fields: readonly StructField[],
@@ -87,9 +88,12 @@ export function fieldsReader(
     return guard(valueReader(type, path, { ...inner, written: types[index] }), index);
   });
   const indexes = Map.groupBy(fields.keys(), (index) => fields[index]?.name.toUpperCase());
+  const hasSimilarNames = indexes.size < fields.length;
   const spellings = new Map<string, readonly number[]>();
   const indexesOf = (name: string): readonly number[] => {
-    const found = indexes.get(name.toUpperCase()) ?? [];
+    const similar = indexes.get(name.toUpperCase()) ?? [];
+    const exact = similar.filter((index) => fields[index]?.name === name);
+    const found = exact.length > 0 ? exact : similar;
     if (spellings.size < spellingsMax) spellings.set(name, found);
     return found;
   };
@@ -102,8 +106,10 @@ export function fieldsReader(
     for (let index = from; index < end; index++) row[index] = unread;
     for (const name in json) {
       const matching = spellings.get(name) ?? indexesOf(name);
+      if (matching.length === 0 && options.isInserted === true && json[name] !== null)
+        options.report?.(droppedField(columnPath, name));
       for (const index of matching) {
-        const isOwn = matching.length > 1 && fields[index]?.name === name;
+        const isOwn = hasSimilarNames && fields[index]?.name === name;
         if (isOwn || row[from + index] === unread) row[from + index] = readers[index]?.(json[name]) ?? null;
       }
     }
@@ -187,7 +193,7 @@ function readerOf(type: SqlType, path: string, options: JsonOptions): Reader {
 const exactDigitsLimit = 1e15;
 
 /** For values that `JSON.parse` did not return as that type: texts, and numbers with all their digits. */
-function otherReader(type: SqlType, path: string, { report }: JsonOptions): Reader {
+function otherReader(type: SqlType, path: string, { report, isInserted }: JsonOptions): Reader {
   const readText = textReader(type);
   const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
   const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
@@ -210,7 +216,9 @@ function otherReader(type: SqlType, path: string, { report }: JsonOptions): Read
     const text = digits !== undefined && isNumeric ? withoutFraction(digits) : json;
     if (typeof text !== "string") throw wrong(path, type, json);
     try {
-      return readText(text);
+      const value = readText(text);
+      if (isInserted === true) for (const loss of textLosses(text, type, path)) report?.(loss);
+      return value;
     } catch {
       throw wrong(path, type, json);
     }

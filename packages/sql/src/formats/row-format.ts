@@ -26,6 +26,8 @@ export interface ReadOptions {
   readonly written?: Type | undefined;
   /** Called for values that are read with a loss, as in ksqlDB. */
   readonly report?: ((misfit: string) => void) | undefined;
+  /** Called once for each schema of a registry. Its result is reported for each record with that schema. */
+  readonly misfitOf?: ((schema: Type | undefined) => string | undefined) | undefined;
 }
 
 /** Formats whose schemas are in a registry. */

@@ -1,5 +1,5 @@
 /** Single values as text, for JSON and DELIMITED: dates and times are written as numbers, and BYTES are Base64. */
-import { parseDate, parseTime, parseTimestamp } from "@samsa/values";
+import { bytesOfText, parseDate, parseTime, parseTimestamp } from "@samsa/values";
 import { castOf } from "../values/casts.ts";
 import { parseDecimal, rescale, toDecimalType } from "../values/decimals.ts";
 import { type DecimalSqlType, type SqlType, varchar } from "../values/sql-type.ts";
@@ -55,7 +55,7 @@ function readBoolean(text: string): boolean {
 }
 
 function readBase64(text: string): Uint8Array {
-  // Buffer ignores invalid characters.
-  if (!/^[A-Za-z0-9+/]*={0,2}$/.test(text)) throw new Error(`'${text}' is not valid Base64.`);
-  return Buffer.from(text, "base64");
+  const bytes = bytesOfText(text, "base64");
+  if (bytes === undefined || /[_-]/.test(text)) throw new Error(`'${text}' is not valid Base64.`);
+  return bytes;
 }

@@ -20,7 +20,7 @@ export function readRows(step: Read, context: GraphContext): Flow {
   const { builder, from, log, nameOf } = context;
   const changes = new SourceChanges(step, log);
   const records = builder.stream<Key, Uint8Array>(source.topic, {
-    key: context.hasRawKeys ? keyBytes(source.window) : sourceKeys(source),
+    key: context.hasRawKeys ? keyBytes(source.window) : sourceKeys(source, log),
     value: undecodedBytes(source.valueFormat),
     from: source.kind === "TABLE" ? "earliest" : from(source.topic),
     ...(time === undefined ? {} : { timestamp: (record: SourceRecord) => changes.timeOf(record) }),

@@ -1,6 +1,7 @@
 /** INSERT INTO … VALUES: the record for the topic of a stream or table. */
 
 import { messageOf } from "@samsa/env";
+import { bytesOfText } from "@samsa/values";
 import { coerce } from "../expressions/coerce.ts";
 import { compile } from "../expressions/compile.ts";
 import { formatOf } from "../formats/format-of.ts";
@@ -13,6 +14,7 @@ import { didYouMean } from "../plan/relation.ts";
 import { scopeOf } from "../plan/stage.ts";
 import { Refusal } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
+import { insertLosses } from "../values/insert-losses.ts";
 import { bigint } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 
@@ -21,7 +23,7 @@ export interface NewRecord {
   readonly value: Uint8Array | null;
   /** Undefined for the current time. */
   readonly timestamp: number | undefined;
-  /** The values that the formats do not keep. */
+  /** The values that the columns or the formats do not keep. */
   readonly misfits: readonly string[];
 }
 
@@ -37,12 +39,14 @@ export function recordOf(insert: InsertValues, source: Source, context: PlanCont
   if (columns.length !== values.length)
     throw new Refusal(insert, `There are ${columns.length} columns, but ${values.length} values.`);
   const given = new Map<string, SqlValue>();
+  const losses = new Set<string>();
   for (const [index, column] of columns.entries()) {
     const value = values[index];
     if (given.has(column.name)) throw new Refusal(names[index] ?? insert, `${column.name} is specified twice.`);
-    if (value !== undefined) given.set(column.name, evaluateForColumn(value, column, context));
+    if (value !== undefined) given.set(column.name, evaluateForColumn(value, column, context, losses));
   }
-  return recordOfValues(given, source, insert);
+  const record = recordOfValues(given, source, insert);
+  return { ...record, misfits: [...losses, ...record.misfits] };
 }
 
 type Named = InsertValues["columns"][number];
@@ -54,16 +58,24 @@ function columnCalled(name: Named, source: Source, own: readonly SourceColumn[])
   throw new Refusal(name, `${source.name} has no column ${name.name}.${didYouMean(name.name, names)}`);
 }
 
-/** Evaluates an expression without columns, and converts it to the type of the column. */
-export function evaluateForColumn(expression: Expression, { type }: SourceColumn, context: PlanContext): SqlValue {
+/** Evaluates an expression without columns, and converts it to the type of the column. Adds to `losses`. */
+export function evaluateForColumn(
+  expression: Expression,
+  { name, type }: SourceColumn,
+  context: PlanContext,
+  losses?: Set<string>,
+): SqlValue {
   // As in JSON, BYTES are Base64.
-  if (type.kind === "BYTES" && expression.type === "text") return Buffer.from(expression.value, "base64");
-  const value = coerce(
-    compile(expression, scopeOf({ kind: "STREAM", columns: [], keys: [] }), context),
-    type,
-    expression,
-  );
+  if (type.kind === "BYTES" && expression.type === "text") {
+    const bytes = bytesOfText(expression.value.replace(/[\r\n]/g, ""), "base64");
+    if (bytes !== undefined) return bytes;
+    throw new Refusal(expression, "This is not valid Base64. For the bytes of a text use TO_BYTES(text, 'utf8').");
+  }
+  const given = compile(expression, scopeOf({ kind: "STREAM", columns: [], keys: [] }), context);
+  const value = coerce(given, type, expression);
   try {
+    if (given.type !== null)
+      for (const loss of insertLosses(given.evaluate([]), given.type, type, name)) losses?.add(loss);
     return value.evaluate([]);
   } catch (error) {
     const reason = messageOf(error);

@@ -28,24 +28,28 @@ export function inserterOf(
   const name = sources.has(target) ? target : target.toUpperCase();
   const source = findSource({ name, ...nowhere }, state.catalogue);
   checkWritable(source, nowhere);
-  const valuesOf = rowReader(source);
+  const report = (reason: string): void => log({ doing: `writing a row to ${source.topic}`, reason });
+  const valuesOf = rowReader(source, report);
   let readying: Promise<void> | undefined;
   return {
     async insert(row) {
       readying ??= fetchWriterSchemas(source);
       await readying;
       const { key, value, timestamp, misfits } = recordOfValues(valuesOf(row), source, nowhere);
-      for (const reason of misfits) log({ doing: `writing a row to ${source.topic}`, reason });
+      for (const reason of misfits) report(reason);
       await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
     },
   };
 }
 
 /** Names are case-insensitive unless several columns differ only in case. */
-function rowReader({ name, columns }: Source): (row: Readonly<Record<string, unknown>>) => Map<string, SqlValue> {
+function rowReader(
+  { name, columns }: Source,
+  report: (loss: string) => void,
+): (row: Readonly<Record<string, unknown>>) => Map<string, SqlValue> {
   const own = [timeColumn, ...columns.filter(({ role }) => role === "key" || role === "value")];
   const readers = new Map(
-    own.map((column) => [column.name, valueReader(column.type, column.name, { isInserted: true })] as const),
+    own.map((column) => [column.name, valueReader(column.type, column.name, { isInserted: true, report })] as const),
   );
   return (row) => {
     const values = new Map<string, SqlValue>();

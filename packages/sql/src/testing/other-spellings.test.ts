@@ -161,7 +161,9 @@ test("queries give the same results however other producers serialize the input 
         runText(others, insertOf(name, drawn, row, number, others));
       else write(others, spellings);
     }
-    assert.deepEqual(others.problems, ours.problems, context);
+    // Only the other producers add fields to keys.
+    const problems = others.problems.filter(({ reason }) => !reason.startsWith("The key also has somethingElse,"));
+    assert.deepEqual(problems, ours.problems, context);
     assert.deepEqual(resultsOf(others), resultsOf(ours), context);
     const key = drawn.keys.map((_, index) => `k${index}`).join();
     for (const query of [

@@ -34,7 +34,7 @@ export async function* rowsOfRecords(step: Read, records: Batches, log: Processi
   }
   const changesOf = changeReader(step, log);
   // Only the latest record of each key is decoded.
-  for await (const batch of source.kind === "TABLE" ? inBatches(await latestRecords(source, records)) : records) {
+  for await (const batch of source.kind === "TABLE" ? inBatches(await latestRecords(source, records, log)) : records) {
     const rows: Row[] = [];
     await changesOf(batch, (change) => {
       if (change !== "truncate" && change.row !== null) rows.push(change.row);
@@ -92,10 +92,10 @@ async function latestRows(step: Read, records: Batches, log: ProcessingLog): Pro
   return Array.from(latest.values(), ({ row }) => row);
 }
 
-async function latestRecords(source: Source, records: Batches): Promise<StoredRecord[]> {
+async function latestRecords(source: Source, records: Batches, log: ProcessingLog): Promise<StoredRecord[]> {
   const latest = new Map<string, StoredRecord>();
   // Equal keys get the same bytes, however they were serialized.
-  const keys = sourceKeys(source);
+  const keys = sourceKeys(source, log);
   for await (const batch of records)
     for (const record of batch)
       if (record.key !== null)

@@ -1,5 +1,6 @@
 /** Streams and tables whose schemas are in the registry, together with other producers of the same topics. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -205,4 +206,24 @@ test("a table has its old rows when it is joined with a stream over the same top
     CREATE STREAM led AS SELECT boss, h.name AS name, s.name AS head FROM hires h LEFT JOIN staff s ON h.boss = s.id;
     INSERT INTO hires VALUES (2, 1, 'Bob');`;
   assert.deepEqual(await db.one`SELECT name, head FROM led EMIT CHANGES;`, { NAME: "Bob", HEAD: "Ada" });
+});
+
+test("a stream waits for a table's row that is behind an open transaction", async () => {
+  await kafka.admin().topics.create(["stock", "sales"].map((name) => ({ name, partitions: 1 })));
+  await db.run`CREATE TABLE stock (id INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC = 'stock', FORMAT = 'JSON', ENVELOPE = 'UNWRAPPED');
+    CREATE STREAM sales (id INT KEY, amount INT) WITH (KAFKA_TOPIC = 'sales', FORMAT = 'JSON');
+    CREATE STREAM sold AS SELECT s.id AS id, n FROM sales s LEFT JOIN stock t ON s.id = t.id;
+    INSERT INTO sales VALUES (0, 1);`;
+  await db.one`SELECT * FROM sold EMIT CHANGES;`;
+  await using producer = kafka.producer();
+  await using other = kafka.producer({ transactionalId: "stock" });
+  const joined = db.one`SELECT n FROM sold WHERE id = 2 EMIT CHANGES;`;
+  await other.transaction(async (transaction) => {
+    await transaction.send("stock", { key: '{"id":1}', value: '{"n":1}' });
+    await producer.send("stock", { key: '{"id":2}', value: '{"n":2}' });
+    await producer.send("sales", { key: "2", value: '{"amount":1}' });
+    // A join that does not wait has its result within this time.
+    await Promise.race([joined, once(AbortSignal.timeout(1000), "abort")]);
+  });
+  assert.deepEqual(await joined, { N: 2 });
 });

@@ -75,7 +75,8 @@ export class TableBarrier {
       own.filter(({ topic }) => !tables.has(topic)),
       "latest",
     );
-    const sourceEnds = await this.#offsets(await this.#sourcePartitions(), "latest");
+    // Committed rows may follow the start of an open transaction, so the round also waits for its end.
+    const sourceEnds = await this.#offsets(await this.#sourcePartitions(), "latest", false);
     const reached = sourceEnds.map(({ topic, partition, offset }) => `${topic}-${partition}@${offset}`).join();
     if (reached !== this.#reached) {
       await this.#until(() => this.#areCommitted(sourceEnds));

@@ -1,0 +1,118 @@
+/** Values that lose a part in INSERT, and schemas that no longer match the columns, are reported. */
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { inserterOf } from "../service/inserter.ts";
+import type { StatementState } from "../users/visible-state.ts";
+import { executeText, openTestService } from "./open-test-service.ts";
+import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
+import type { TestService } from "./test-service.ts";
+
+function open(context: TestContext): TestService {
+  const service = openTestService();
+  context.after(() => service.close());
+  return service;
+}
+
+const takeReasons = ({ problems }: TestService): string =>
+  problems
+    .splice(0)
+    .map(({ reason }) => reason)
+    .join("\n");
+
+const createStream = `CREATE STREAM s (n INT, price DECIMAL(4, 2), at TIMESTAMP, clock TIME, raw BYTES,
+  items ARRAY<STRUCT<a INT>>) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON', PARTITIONS = 1);`;
+
+test("INSERT reports the digits and fields that it loses, and refuses invalid Base64", async (context) => {
+  const service = open(context);
+  await executeText(service, createStream);
+  const cases: [column: string, value: string, reasons: RegExp][] = [
+    ["price", "'1.005'", /PRICE is DECIMAL\(4, 2\), so '1\.005' is rounded/],
+    ["price", "'1.010'", /^$/],
+    ["at", "'2026-01-01T10:00:00.123456Z'", /AT has milliseconds/],
+    ["at", "'2026-01-01T10:00:00.123000'", /^$/],
+    ["clock", "'10:00:00.0001'", /CLOCK has milliseconds/],
+    ["items", "ARRAY[STRUCT(a := 1, b := 2)]", /ITEMS\[\] has no field B/],
+    ["items", "ARRAY[STRUCT(a := 1)]", /^$/],
+    ["raw", "'AQI'", /^$/],
+  ];
+  for (const [column, value, reasons] of cases) {
+    await executeText(service, `INSERT INTO s (${column}) VALUES (${value});`);
+    assert.match(takeReasons(service), reasons, value);
+  }
+  for (const text of ["hello world!", "a"])
+    await assert.rejects(executeText(service, `INSERT INTO s (raw) VALUES ('${text}');`), /not valid Base64/);
+});
+
+test("inserted objects report the fractions, digits and fields that they lose", async (context) => {
+  const service = open(context);
+  await executeText(service, createStream);
+  const inserter = inserterOf("s", {
+    state: { catalogue: service.catalogue } as StatementState,
+    producer: { send: async () => {} },
+    log: (problem) => void service.problems.push(problem),
+  });
+  await inserter.insert({ n: 1, at: "2026-01-01T10:00:00.123Z", items: [{ a: 1 }] });
+  assert.equal(takeReasons(service), "");
+  await inserter.insert({ n: 1.5, at: "2026-01-01T10:00:00.123456Z", items: [{ b: 1 }] });
+  assert.match(takeReasons(service), /1\.5 has lost its fraction.*\nAT has milliseconds.*\nITEMS\[\] has no field b/);
+  await assert.rejects(inserter.insert({ raw: "a" }), /RAW is BYTES/);
+});
+
+const keySchemas = {
+  AVRO: ["ROWKEY STRUCT<id INT> PRIMARY KEY", "AVRO", avroRecord({ id: "int", region: "string" })],
+  PROTOBUF: ["id INT PRIMARY KEY", "PROTOBUF", 'syntax = "proto3"; message K { int32 id = 1; string region = 2; }'],
+  JSON_SR: [
+    "ROWKEY STRUCT<id INT> PRIMARY KEY",
+    "JSON",
+    { type: "object", properties: { id: { type: "integer" }, region: { type: "string" } } },
+  ],
+  JSON: ["ROWKEY STRUCT<id INT> PRIMARY KEY", undefined, ""],
+} as const;
+
+for (const [format, [column, schemaType, schema]] of Object.entries(keySchemas))
+  test(`a table reports a field of its ${format} keys that the PRIMARY KEY lacks`, async (context) => {
+    const service = open(context);
+    await executeText(
+      service,
+      `CREATE TABLE t (${column}, n INT) WITH (KAFKA_TOPIC = 't', KEY_FORMAT = '${format}', VALUE_FORMAT = 'JSON', PARTITIONS = 1);
+      CREATE TABLE copy AS SELECT * FROM t;`,
+    );
+    const serialize = schemaType && (await serializerOf(service, "t-key", schemaType, schema));
+    const plain = { id: 1, region: "north" };
+    const key = serialize?.(plain) ?? Buffer.from(JSON.stringify(plain));
+    service.write("t", { key, value: Buffer.from('{"n":1}'), timestamp: 0 });
+    assert.match(takeReasons(service), /^The key also has region, which the PRIMARY KEY lacks/);
+    await rowTexts(service, "SELECT * FROM t;");
+    assert.match(takeReasons(service), /^The key also has region/);
+    await rowTexts(service, "SELECT * FROM copy;");
+    assert.equal(takeReasons(service), "");
+  });
+
+test("a running query reports a renamed field, but not an added or a removed one", async (context) => {
+  const service = open(context);
+  const serializer = (fields: string) =>
+    serializerOf(service, "t-value", "PROTOBUF", `syntax = "proto3"; message M { ${fields} }`);
+  const write = async (fields: string): Promise<string> => {
+    service.write("t", { key: null, value: (await serializer(fields))({ n: 1 }), timestamp: 0 });
+    return takeReasons(service);
+  };
+  await serializer("int32 n = 1; string city = 2;");
+  await executeText(
+    service,
+    "CREATE STREAM s WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'PROTOBUF'); CREATE STREAM copy AS SELECT * FROM s;",
+  );
+  assert.equal(await write("int32 n = 1;"), "");
+  assert.equal(await write("int32 n = 1; string city = 2; string zip = 3;"), "");
+  assert.match(await write("int32 n = 1; string town = 2;"), /no field for CITY, which is NULL.*no column reads town/);
+});
+
+test("a JSON field fills only its own column if another column differs from it in case", async (context) => {
+  const service = open(context);
+  await executeText(
+    service,
+    "CREATE STREAM s (`id` INT, `ID` INT) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', PARTITIONS = 1);",
+  );
+  for (const json of ['{"id":1}', '{"ID":2}'])
+    service.write("t", { key: null, value: Buffer.from(json), timestamp: 0 });
+  assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,null]", "[null,2]"]);
+});
