@@ -74,6 +74,10 @@ export class CopiedDatabase {
     return JSON.stringify(await this.request("GET", "/status"));
   }
 
+  async sinkStatus(): Promise<string> {
+    return JSON.stringify(await this.request("GET", "-copy/status"));
+  }
+
   untilStatus(pattern: RegExp): Promise<void> {
     return eventually(async () => assert.match(await this.status(), pattern));
   }

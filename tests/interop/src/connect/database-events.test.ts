@@ -101,6 +101,53 @@ cases.set("ALTERs that change values of a partitioned table reach the copy", asy
   }
 });
 
+cases.set("a truncate record precedes the snapshot of a table whose key is redefined", async (create) => {
+  const shop = await create(items);
+  await shop.configure();
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  await shop.sql.unsafe("ALTER TABLE items ALTER id TYPE bigint USING id + 10");
+  assert.deepEqual(await shop.operations("items", "r12"), ["r1", "r2", "t", "r11", "r12"]);
+  await shop.untilCopied("items");
+  assert.doesNotMatch(await shop.status(), /trace/);
+  await shop.sql.unsafe("ALTER TABLE items DROP CONSTRAINT items_pkey, ADD PRIMARY KEY (v)");
+  assert.deepEqual((await shop.operations("items", "r")).slice(5), ["t", "r"]);
+  await eventually(async () => assert.match(await shop.sinkStatus(), /RUNNING.*lacks the column id of the primary key/));
+});
+
+cases.set("the status names a redefined key if the table gets no truncate record", async (create) => {
+  for (const settings of [{ "snapshot.on.alter": "false" }, { "topic.creation.default.partitions": "2" }, { "topic.creation.default.cleanup.policy": "compact" }]) {
+    const shop = await create(items);
+    await shop.configure(settings);
+    await shop.operations("items", "r2");
+    await shop.sql.unsafe("ALTER TABLE items RENAME id TO code");
+    await shop.untilStatus(/RUNNING.*key of public.items has changed/);
+    // The server has one slot for each test.
+    await shop.request("DELETE", "");
+    await eventually(async () => assert.deepEqual(await shop.slots(), []));
+  }
+});
+
+cases.set("a truncate record precedes the snapshot after message.key.columns has redefined the key", async (create) => {
+  const shop = await create(`${items}; ALTER TABLE items REPLICA IDENTITY FULL`);
+  await shop.configure();
+  await shop.operations("items", "r2");
+  await shop.configure({ "message.key.columns": "public.items:v" });
+  assert.deepEqual(await shop.operations("items", "r"), ["r1", "r2", "t", "r"]);
+});
+
+cases.set("postgresql-sink refuses a truncate record while another partition has records", async (create) => {
+  const shop = await create(`${items}; INSERT INTO items SELECT generate_series(3, 20)`);
+  await shop.configure({ "topic.creation.default.partitions": "2", "skipped.operations": "none" });
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  await shop.sql.unsafe("TRUNCATE items");
+  await eventually(async () => assert.match(await shop.sinkStatus(), /FAILED.*several partitions, in any order/));
+  // The sink has deleted nothing.
+  await shop.sql.unsafe(`INSERT INTO items VALUES (1, 'a'), (2, 'b'); INSERT INTO items SELECT generate_series(3, 20)`);
+  await shop.untilCopied("items");
+});
+
 cases.set("a replica identity without the key permits inserts, and a deletion gets no invented key", async (create) => {
   const shop = await create(`${items}; ALTER TABLE items ALTER v SET NOT NULL, ADD CONSTRAINT by_v UNIQUE (v);
     ALTER TABLE items REPLICA IDENTITY USING INDEX by_v; CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE)`);

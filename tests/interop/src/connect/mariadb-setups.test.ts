@@ -99,6 +99,19 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
     await becomes(() => changes().map((change) => change.slice(1)), ["(id)1", "(id)2"]);
   },
 
+  async "the status names a key that a unique index has redefined"(context) {
+    const shop = await Shop.create(context, "rekeyed", "CREATE TABLE t (id int NOT NULL); INSERT INTO t VALUES (1)");
+    await shop.add();
+    const changes = await shop.follow("t");
+    await shop.sql.query("INSERT INTO t VALUES (2)");
+    await becomes(() => changes().length, 2);
+    await statusMatches(worker, shop.name, /^RUNNING$/);
+    await shop.stop();
+    await shop.sql.query("CREATE UNIQUE INDEX by_id ON t (id); UPDATE t SET id = 3 WHERE id = 2");
+    await shop.request("PUT", "resume");
+    await statusMatches(worker, shop.name, /^RUNNING The key of rekeyed.t has changed/);
+  },
+
   async "the status names an empty list, and DDL that changes rows, also after a restart"(context) {
     const shop = await Shop.create(context, "early", "DO 1");
     await shop.add({ "table.include.list": "early.t" });

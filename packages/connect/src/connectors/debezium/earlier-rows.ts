@@ -1,17 +1,33 @@
-/** Finds rows of an earlier snapshot that the offsets do not show, such as after a reset. */
+/** The topic of a table, which may have rows of an earlier snapshot that the offsets do not show, as after a reset. */
 import type { Kafka } from "@samsa/client";
+
+/** Empty if the topic does not exist. */
+export async function partitionsOf(kafka: Kafka, topic: string): Promise<{ topic: string; partition: number }[]> {
+  const [found] = await kafka.admin().topics.describe([topic]);
+  if (found === undefined || found.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return [];
+  // A transform may send the records to another topic, and this one need not be permitted.
+  if (found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return [];
+  if (found.error !== undefined) throw found.error;
+  return found.partitions.map(({ partition }) => ({ topic, partition }));
+}
 
 /** Whether a record was ever written to the topic. */
 export async function hasRecords(kafka: Kafka, topic: string): Promise<boolean> {
-  const { topics, records } = kafka.admin();
-  const [found] = await topics.describe([topic]);
-  if (found === undefined || found.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return false;
-  // A transform may send the records to another topic, and this one need not be permitted.
-  if (found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return false;
-  if (found.error !== undefined) throw found.error;
-  const partitions = found.partitions.map(({ partition }) => ({ topic, partition }));
-  return (await records.offsets(partitions, "latest")).some((end) => {
+  const partitions = await partitionsOf(kafka, topic);
+  if (partitions.length === 0) return false;
+  return (await kafka.admin().records.offsets(partitions, "latest")).some((end) => {
     if (end.error !== undefined) throw end.error;
     return end.offset > 0;
   });
 }
+
+/** False if the user may not read the topic's settings. */
+export async function isCompacted(kafka: Kafka, name: string): Promise<boolean> {
+  const [found] = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["cleanup.policy"] });
+  if (found === undefined || found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return false;
+  if (found.error !== undefined) throw found.error;
+  return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));
+}
+
+export const changedKey = (table: string): string =>
+  `The key of ${table} has changed, so copies may have its rows under the old and the new key. Delete its topic and its rows in the sinks, and reset the offsets.`;

@@ -25,9 +25,9 @@ export class KnownTables<Mark> {
   #stored: string | undefined;
   #tables: ReadonlyMap<string, Mark> | undefined;
 
-  /** `server`: the topic prefix. */
-  constructor(context: Offsets, server: string) {
-    this.#partition = { server, samsa: "tables" };
+  /** `server`: the topic prefix. `list` tells several lists apart. */
+  constructor(context: Offsets, server: string, list = "tables") {
+    this.#partition = { server, samsa: list };
     const { tables, gzip } = context.offsetOf(this.#partition) ?? {};
     const stored = typeof gzip === "string" ? uncompressed(gzip) : tables;
     if (typeof stored !== "string") return;

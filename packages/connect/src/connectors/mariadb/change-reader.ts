@@ -119,7 +119,9 @@ export class ChangeReader {
     if (known !== undefined) return known;
     const shape = this.#reading.isRead(table) ? await shapeOfLogged(this.#reading, table) : null;
     this.#shapes.set(table, shape);
-    if (shape !== null) yield* this.#reading.storeTables();
+    if (shape === null) return null;
+    if (!this.#isInSnapshot(shape)) this.#reading.noteKey(shape);
+    yield* this.#reading.storeTables();
     return shape;
   }
 
@@ -160,7 +162,7 @@ export class ChangeReader {
         for (const name of this.#readAmong(statement.tables).map(fullName))
           if (this.#hasRows(name))
             reading.status.addDifference(
-              `ALTER TABLE may have changed values or keys of ${name} without a change each. ${resetAdvice}`,
+              `ALTER TABLE may have changed values or keys of ${name} without a change each. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice. ${resetAdvice}`,
             );
         return this.#writes.clear();
       case "dropOrRename":

@@ -1,17 +1,18 @@
 /** What the snapshot and the binlog's reader share in one run of the connector: settings, position and the next batch. */
 import type { SourceBatch, SourceContext } from "../../connector/index.ts";
+import { changedKey } from "../debezium/earlier-rows.ts";
 import { KnownTables } from "../debezium/known-tables.ts";
 import { keyColumns, matcherOf } from "../debezium/table-names.ts";
 import { SourceStatus } from "../source-status.ts";
 import { warnOnce } from "../warn-once.ts";
 import type { TableName } from "./binlog/statements.ts";
-import type { ColumnRoles } from "./catalog.ts";
+import { type ColumnRoles, fullName } from "./catalog.ts";
 import { ChangeRecords } from "./change-records.ts";
 import type { Modes } from "./column-codec.ts";
 import type { Database } from "./database.ts";
 import { offsetOf, type Position } from "./position.ts";
 import { type definitions, isTableRead } from "./settings.ts";
-import type { ShapeSettings } from "./table-shape.ts";
+import type { ShapeSettings, TableShape } from "./table-shape.ts";
 
 export type Context = SourceContext<typeof definitions>;
 export type Batches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
@@ -34,6 +35,9 @@ export class Reading {
   /** Logs each text once. */
   readonly warn: (text: string) => void;
   readonly #known: KnownTables<ColumnRoles>;
+  /** The key columns of each table's last records. */
+  readonly #keys: Map<string, readonly string[]>;
+  readonly #knownKeys: KnownTables<readonly string[]>;
 
   /** `version`: the connector's, for the records. */
   constructor(context: Context, database: Database, version: string, position: Position) {
@@ -63,6 +67,16 @@ export class Reading {
     this.#known = new KnownTables(context, prefix);
     this.tables = new Map(this.#known.tables);
     this.hasStoredTables = this.#known.tables !== undefined;
+    this.#knownKeys = new KnownTables(context, prefix, "keys");
+    this.#keys = new Map(this.#knownKeys.tables);
+  }
+
+  /** Statements do not show each change of a key: a unique index can become one, and `message.key.columns` can change. */
+  noteKey(shape: TableShape): void {
+    const name = fullName(shape);
+    const key = shape.keySchema?.fields?.map(({ field }) => field) ?? [];
+    if ((this.#keys.get(name) ?? key).join() !== key.join()) this.status.addDifference(changedKey(name));
+    this.#keys.set(name, key);
   }
 
   batch(): SourceBatch {
@@ -70,9 +84,10 @@ export class Reading {
     return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
   }
 
-  /** Returns a batch if `tables` has changed. */
+  /** Returns batches if `tables` or their keys have changed. */
   storeTables(): SourceBatch[] {
-    return this.#known.store(new Map(this.tables));
+    const keys = new Map([...this.#keys].filter(([name]) => this.tables.has(name)));
+    return [...this.#known.store(new Map(this.tables)), ...this.#knownKeys.store(keys)];
   }
 
   finish(table: string): void {

@@ -24,6 +24,7 @@ export async function* writeSnapshot(reading: Reading, tables: readonly CatalogT
     reading.finish(name);
     yield reading.batch();
   }
+  yield* reading.storeTables();
 }
 
 async function* writeTable(reading: Reading, table: CatalogTable, { file, pos }: BinlogPosition): Batches {
@@ -31,6 +32,7 @@ async function* writeTable(reading: Reading, table: CatalogTable, { file, pos }:
   const name = fullName(table);
   const columns = await readColumns(database, table);
   const shape = shapeOfTable(table, columns, table.roles, reading.shapeSettings);
+  reading.noteKey(shape);
   const timestampMs = context.clock.nowMs();
   const origin = { snapshot: "true", timestampMs, serverId: 0, gtid: null, file, pos, row: 0 } as const;
   const { begun } = reading.position;

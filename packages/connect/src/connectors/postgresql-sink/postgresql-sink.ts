@@ -7,6 +7,7 @@ import { type TableName, tableText } from "../postgresql/catalog/table-catalog.t
 import { addressOfUrl, connectionOptions, withCertificates } from "../postgresql/connections/address.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
 import { rowSettings } from "../row-changes/row-settings.ts";
+import { isCompacted } from "../debezium/earlier-rows.ts";
 import { warnOnce } from "../warn-once.ts";
 import { StoredOffsets } from "./stored-offsets.ts";
 import { TableWriters } from "./table-writers.ts";
@@ -60,14 +61,6 @@ async function connect(context: ConnectorContext<typeof definitions>): Promise<S
   });
 }
 
-/** False if the user may not read the topic's settings. */
-async function isCompacted({ kafka }: ConnectorContext<typeof definitions>, name: string): Promise<boolean> {
-  const [found] = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["cleanup.policy"] });
-  if (found === undefined || found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return false;
-  if (found.error !== undefined) throw found.error;
-  return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));
-}
-
 interface Target {
   readonly offsets: StoredOffsets;
   readonly writers: TableWriters;
@@ -100,7 +93,7 @@ export const postgresqlSink = sink({
     const options: TableOptions = {
       isPlaceholder: placeholderTest(config["unavailable.value.placeholder"]),
       decodesKeys,
-      isCompacted: (topic) => isCompacted(context, topic),
+      isCompacted: (topic) => isCompacted(context.kafka, topic),
       isEvolving: config["schema.evolution"] === "basic",
       report(problem) {
         warn(problem);

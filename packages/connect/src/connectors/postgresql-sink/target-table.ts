@@ -86,6 +86,12 @@ export class TargetTable {
   /** The source's key counts if the table's own would merge different rows. The key of a plain record may mean anything. */
   #keyOf({ key, isEnvelope }: RowChange): readonly string[] {
     const own = isEnvelope ? [...(key?.keys() ?? [])] : [];
+    const missing = own.length === 0 ? undefined : this.#primaryKey.find((name) => !own.includes(name));
+    if (missing !== undefined) {
+      this.#options.report(
+        `The key of the records lacks the column ${missing} of the primary key of ${tableText(this.name)}, so rows can be merged or doubled. If the source has changed its key, do the same in the target.`,
+      );
+    }
     return this.#isWiderKey(own) ? own : this.#primaryKey;
   }
 

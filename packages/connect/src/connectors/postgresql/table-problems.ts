@@ -1,4 +1,5 @@
 /** Why the rows or changes of a table cannot be read, each with the statement that fixes it. */
+import { changedKey } from "../debezium/earlier-rows.ts";
 import { quotedName, quotedTable, type TableName, type TableState, tableText } from "./catalog/table-catalog.ts";
 import type { PublicationState } from "./replication/publication.ts";
 import { addsTables, type PostgresSettings } from "./settings.ts";
@@ -41,6 +42,9 @@ export function publishProblem(table: TableState, { settings, user, publication 
 
 export const droppedTable = (name: string): string =>
   `${name} was dropped, renamed or set UNLOGGED. Its rows get no deletions, so delete them in the sinks.`;
+
+export const redefinedKey = (table: TableName): string =>
+  `${changedKey(tableText(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`;
 
 export const lostPartition = (table: TableName): string =>
   `A partition of ${tableText(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;

@@ -225,7 +225,8 @@ export class DatabaseReading {
       database,
       shapes,
       rowsMax: config["snapshot.fetch.size"],
-      hasRows: async (shape) => loading.hasRows(shape) || (await hasRecords(kafka, shape.topic)),
+      needsTruncate: async (shape) =>
+        loading.needsTruncate(shape) && (loading.hasRows(shape) || (await hasRecords(kafka, shape.topic))),
     });
     for await (const each of entries) yield { type: "rows", entries: each };
     return true;

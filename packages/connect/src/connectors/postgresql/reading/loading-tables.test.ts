@@ -33,3 +33,14 @@ test("changes of a table without a key follow its rows, unless the snapshot cont
   assert.deepEqual(loading.finish("public.items"), records);
   assert.deepEqual(loading.unfinished, []);
 });
+
+test("later changes of a table with a redefined key follow its truncate record and its rows", () => {
+  const loading = new LoadingTables(["public.items"]);
+  loading.markRekeyed(keyed);
+  loading.claim([keyed]);
+  assert(loading.begin("100:100:"));
+  assert.deepEqual([loading.needsTruncate(keyed), restarted().needsTruncate(keyed)], [true, false]);
+  assert.deepEqual(loading.admit({ shape: keyed, change, transactionId: 100 }, records), []);
+  assert.equal(loading.isOutdated(keyed, ["7"]), false);
+  assert.deepEqual(loading.finish("public.items"), records);
+});

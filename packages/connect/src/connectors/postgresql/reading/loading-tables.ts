@@ -6,7 +6,7 @@
  * 2. The snapshot's rows are written when the stream has passed the snapshot's position, so no older change follows them.
  * 3. Later changes of rows with a key are written at once, and the snapshot skips these rows.
  * 4. Later changes of rows without a key are held until the table's rows are written. A truncate record precedes each
- *    snapshot after the first, so a restart may forget them.
+ *    snapshot after the first, so a restart may forget them. The same holds for a table whose key was redefined.
  */
 import type { SourceRecord } from "../../../connector/index.ts";
 import { valueBytes } from "../../../connector/value-bytes.ts";
@@ -30,6 +30,7 @@ export interface TableHistory {
 
 /** A table in the snapshot that is being prepared or read. */
 interface Attempt {
+  readonly isRekeyed: boolean;
   readonly changedKeys: Set<string>;
   readonly held: SourceRecord[];
   readonly heldTransactions: Set<number>;
@@ -41,6 +42,7 @@ interface Attempt {
 
 interface Loading {
   history: TableHistory;
+  isRekeyed?: true;
   attempt: Attempt | undefined;
   /** Transactions that were left out, and that the table's next snapshot must contain. */
   readonly earlier: Set<number>;
@@ -83,6 +85,17 @@ export class LoadingTables {
     else if (known.attempt !== undefined) known.attempt.isOutdated = true;
   }
 
+  /** The table's key was redefined, so its next snapshots begin with a truncate record. */
+  markRekeyed(table: TableName): void {
+    const loading = this.#tables.get(tableText(table));
+    if (loading !== undefined) loading.isRekeyed = true;
+  }
+
+  /** Whether the rows of the current snapshot cannot replace earlier ones by their keys. */
+  needsTruncate(shape: TableShape): boolean {
+    return shape.keySchema === undefined || this.#tables.get(tableText(shape))?.attempt?.isRekeyed === true;
+  }
+
   /** The table is gone, or cannot be read. */
   forget(name: string): void {
     this.#tables.delete(name);
@@ -95,6 +108,7 @@ export class LoadingTables {
       const loading = this.#tables.get(tableText(table));
       if (loading === undefined) continue;
       loading.attempt = {
+        isRekeyed: loading.isRekeyed === true,
         changedKeys: new Set(),
         held: [],
         heldTransactions: new Set(),
@@ -164,7 +178,7 @@ export class LoadingTables {
       return contained;
     }
     if (this.#snapshot.contains(transactionId)) return contained;
-    if (!hasKey) {
+    if (this.needsTruncate(shape)) {
       attempt.held.push(...records);
       attempt.heldTransactions.add(transactionId);
       for (const { value } of records) attempt.bytes += valueBytes(value.value);

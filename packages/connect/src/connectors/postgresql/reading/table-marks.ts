@@ -20,6 +20,10 @@ export interface TableMark {
   /** The positions of the key's columns. */
   readonly key: readonly number[];
   readonly partitions: readonly (readonly [id: number, fileId: number])[];
+  /** Its columns in `message.key.columns`. Earlier versions did not store them. */
+  readonly customKey?: readonly string[];
+  /** Its key was redefined, and the snapshot after that is unfinished. */
+  readonly isRekeyed?: true;
 }
 
 /** Of a table that was read and no longer is. No table has its id, so one with that name counts as replaced. */
@@ -50,9 +54,36 @@ function columnMark({ position, name, typeId, typeModifier, isFilled, version }:
   return [position, name, typeId, typeModifier, isFilled ? null : version];
 }
 
+function hasNewFiles(earlier: TableMark, table: TableState): boolean {
+  const files = new Map(earlier.partitions);
+  return (
+    table.fileId !== earlier.fileId || table.partitions.some(({ id, fileId }) => (files.get(id) ?? fileId) !== fileId)
+  );
+}
+
+/** `text` and `varchar`, whose values and schemas are the same. */
+const textTypeIds: ReadonlySet<number> = new Set([25, 1043]);
+
+/** Whether the records of existing rows may get other key bytes. `customKey`: the columns in `message.key.columns`. */
+export function isKeyRedefined(earlier: TableMark, current: CurrentState, customKey: readonly string[]): boolean {
+  const keyOf = ({ columns, key }: TableMark, custom: readonly string[]): readonly ColumnMark[] => {
+    const chosen = custom.flatMap((wanted) => columns.filter(([, name]) => name === wanted));
+    return chosen.length > 0 ? chosen : columns.filter(([position]) => key.includes(position));
+  };
+  const before = keyOf(earlier, earlier.customKey ?? customKey);
+  const now = keyOf(markOf(current, earlier), customKey);
+  const isRewritten = hasNewFiles(earlier, current.table);
+  const isSame = ([position, name, typeId, typeModifier, version]: ColumnMark, index: number): boolean => {
+    const [oldPosition, oldName, oldType = 0, oldModifier, oldVersion] = before[index] ?? [];
+    if (oldPosition !== position || oldName !== name) return false;
+    const isSameType = oldType === typeId && oldModifier === typeModifier;
+    if (isRewritten) return isSameType && (oldVersion ?? version) === version;
+    return isSameType || (textTypeIds.has(oldType) && textTypeIds.has(typeId));
+  };
+  return before.length !== now.length || !now.every(isSame);
+}
+
 export interface AlterationChecks {
-  /** Whether `message.key.columns` replaces the table's key. */
-  readonly hasCustomKey: boolean;
   /** Whether records have the column. */
   isWritten(column: CatalogColumn): boolean;
   isEmpty(partition: Partition): Promise<boolean>;
@@ -65,7 +96,7 @@ export interface AlterationChecks {
 export async function alterationOf(
   earlier: TableMark,
   current: CurrentState,
-  { hasCustomKey, isWritten, isEmpty }: AlterationChecks,
+  { isWritten, isEmpty }: AlterationChecks,
 ): Promise<string | undefined> {
   const { table, columns } = current;
   const files = new Map(earlier.partitions);
@@ -73,9 +104,7 @@ export async function alterationOf(
     if (partition.isAttached && !files.has(partition.id) && !(await isEmpty(partition)))
       return `the partition ${partition.table} was attached`;
   }
-  if (!hasCustomKey && markOf(current, undefined).key.join() !== earlier.key.join()) return "its key has changed";
-  const isRewritten =
-    table.fileId !== earlier.fileId || table.partitions.some(({ id, fileId }) => (files.get(id) ?? fileId) !== fileId);
+  const isRewritten = hasNewFiles(earlier, table);
   for (const { position, name, typeId, typeModifier, isFilled, version } of columns.filter(isWritten)) {
     const [, oldName, oldType, oldModifier, oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
     if (oldName === undefined) {

@@ -26,8 +26,8 @@ export interface SnapshotReading {
   readonly database: Database;
   readonly shapes: Shapes;
   readonly rowsMax: number;
-  /** Whether the topic may have rows of an earlier snapshot. */
-  hasRows(shape: TableShape): Promise<boolean>;
+  /** Whether the topic may have earlier rows that this snapshot does not replace. */
+  needsTruncate(shape: TableShape): Promise<boolean>;
 }
 
 export class TableSnapshot {
@@ -80,7 +80,7 @@ export class TableSnapshot {
     for (const table of tables) {
       const shape = await this.#lock(table, reading);
       if (shape !== undefined) {
-        if (shape.keySchema === undefined && (await reading.hasRows(shape))) {
+        if (await reading.needsTruncate(shape)) {
           behindHeld.push({ type: "truncate", shape, origin: { ...this.#origin, snapshot: "true" } });
         }
         let isFirstOfTable = true;

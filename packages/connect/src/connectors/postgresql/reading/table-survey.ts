@@ -5,6 +5,8 @@
  * whose rows or changes cannot be read is named in the connector's status.
  */
 import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../../connector/index.ts";
+import { isCompacted, partitionsOf } from "../../debezium/earlier-rows.ts";
+import { topicName } from "../../debezium/envelope-schema.ts";
 import { KnownTables } from "../../debezium/known-tables.ts";
 import { keyColumns, matcherOf } from "../../debezium/table-names.ts";
 import type { SourceStatus } from "../../source-status.ts";
@@ -29,6 +31,7 @@ import {
   type Publisher,
   publishProblem,
   readProblem,
+  redefinedKey,
 } from "../table-problems.ts";
 import type { LoadingTables } from "./loading-tables.ts";
 import {
@@ -36,6 +39,7 @@ import {
   alterationOf,
   type CurrentState,
   formerMark,
+  isKeyRedefined,
   markOf,
   type TableMark,
 } from "./table-marks.ts";
@@ -120,23 +124,30 @@ export class TableSurvey {
         : (identityProblem(state.table) ?? publishProblem(state.table, publisher) ?? unreadable);
       const table = { ...state.table, published, isToPublish: published === undefined && unpublishable === undefined };
       const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
-      const mark = markOf(state, earlier);
+      const customKey = (this.#customKeyOf(name) ?? []).filter((each) => state.columns.some((column) => column.name === each));
+      const mark = { ...markOf(state, earlier), customKey };
       this.#remember(table, mark, published);
-      const cause = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier);
+      const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
+      const cause = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
       if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
         if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
         continue;
       }
-      marks.set(name, mark);
+      const canTruncate = hasNewKey && cause !== undefined && (await this.#canTruncate(table, mark));
+      if (hasNewKey && !canTruncate) status.addDifference(redefinedKey(table));
+      const isRekeyed = canTruncate || (earlier?.isRekeyed === true && loading.has(table));
+      marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
       readable.push(table);
-      if (cause === undefined) continue;
-      if (!isFirst && !loading.has(table))
-        this.#context.logger.info("A table needs a snapshot", { table: name, cause });
-      loading.expect(table, {
-        isStreamed: !isFirst && published !== undefined,
-        hasRows: earlier !== undefined && earlier.entry !== null,
-      });
+      if (cause !== undefined) {
+        if (!isFirst && !loading.has(table))
+          this.#context.logger.info("A table needs a snapshot", { table: name, cause });
+        loading.expect(table, {
+          isStreamed: !isFirst && published !== undefined,
+          hasRows: earlier !== undefined && earlier.entry !== null,
+        });
+      }
+      if (isRekeyed) loading.markRekeyed(table);
     }
     // The changes of a table without a key are held until its rows are written, so it is read first.
     const hasKey = (table: TableName): number => Math.sign(marks.get(tableText(table))?.key.length ?? 0);
@@ -148,6 +159,16 @@ export class TableSurvey {
     const gone = loading.unfinished.filter((name) => !marks.has(name));
     for (const name of gone) loading.forget(name);
     if (gone.length > 0) yield position();
+  }
+
+  /** A truncate record has no key, so a compacted topic refuses it, and it has no order with rows in other partitions. */
+  async #canTruncate(table: TableName, { key, customKey = [] }: TableMark): Promise<boolean> {
+    if (key.length + customKey.length === 0) return true;
+    const { kafka, config, name } = this.#context;
+    const topic = topicName(`${topicPrefix(config, name)}.${tableText(table)}`);
+    const { length } = await partitionsOf(kafka, topic);
+    // Without that topic, transforms route the records to an unknown one.
+    return length === 1 && !(await isCompacted(kafka, topic));
   }
 
   /** PostgreSQL sends no changes for the rows of a table or partition that is dropped or detached. */
@@ -215,6 +236,7 @@ export class TableSurvey {
     table: SurveyedTable,
     state: CurrentState,
     earlier: TableMark | undefined,
+    hasNewKey: boolean,
   ): Promise<string | undefined> {
     const { status } = this.#options;
     const name = tableText(table);
@@ -231,6 +253,7 @@ export class TableSurvey {
     if (table.published === undefined || !this.#takesSnapshots) return undefined;
     if (earlier === undefined || earlier.id !== table.id) return "it is new";
     if (earlier.entry !== state.entry) return "its entry in the publication is new";
+    if (hasNewKey) return this.#context.config["snapshot.on.alter"] ? "its key has changed" : undefined;
     const alteration = await alterationOf(earlier, state, this.#alterationChecks(table));
     if (alteration === undefined || this.#context.config["snapshot.on.alter"]) return alteration;
     status.addDifference(
@@ -242,7 +265,6 @@ export class TableSurvey {
   #alterationChecks(table: SurveyedTable): AlterationChecks {
     const customKey = this.#customKeyOf(tableText(table));
     return {
-      hasCustomKey: customKey !== undefined,
       isWritten: ({ name, isPrimaryKey, isInIdentityIndex }) =>
         (customKey?.includes(name) ?? (isPrimaryKey || isInIdentityIndex)) ||
         (this.#isColumnRead(`${tableText(table)}.${name}`) && (table.published?.columns?.includes(name) ?? true)),
