@@ -201,7 +201,9 @@ export class CopiedPartitions {
       copied.position = { ...position, topicId };
       return;
     }
-    this.#options.context.logger.warn(`${state.name} was deleted and created again, and is copied from its start`);
+    this.#options.lost(
+      `${state.name} was deleted and created again, and is copied from its start. The copy has the earlier topic's records before offset ${position.next}, and lacks any later ones.`,
+    );
     copied.previous = position;
     this.#seek(copied, previous?.topicId === topicId ? previous : { next: 0, topicId });
   }

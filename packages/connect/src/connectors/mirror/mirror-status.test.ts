@@ -111,6 +111,7 @@ describe("a mirror", { concurrency: true }, () => {
     await recreate("fghi");
     await worker.setTarget("recreated", "STARTED");
     assert.deepEqual(await copied("recreated", 9), [..."abcdefghi"]);
+    await until(clusters.target.kafka, () => /created again.*before offset 3/.test(traceOf("recreated", clusters)));
   });
 
   test("gives a group no offset of a copy that was deleted", async () => {

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { defaultPlaceholder, placeholderTest } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { columnTypesText } from "../debezium/envelope-schema.ts";
+import { namedChanges } from "../row-names/row-writes.ts";
 import { documentOf, keyText } from "./document.ts";
 import { rowChangeOf } from "./row-change.ts";
 
@@ -85,4 +86,15 @@ test("numbers that a schema names become the dates and times that they stand for
     const column = { value, schema: { type: "int64", name }, type: undefined, sourceType: undefined } as const;
     assert.equal(documentOf(new Map([["c", column]])).fields.c, expected);
   }
+});
+
+test("a decoded key never deletes the row of the same text in quotes", () => {
+  const texts = ["Oslo", '"Oslo"', JSON.stringify('"Oslo"')];
+  const all = texts.flatMap((text) => {
+    const change = rowChangeOf(record(JSON.stringify(text), {}), true);
+    assert(change?.key !== undefined);
+    return namedChanges(change, change.key, String);
+  });
+  assert.equal(new Set(all.map(({ name }) => name)).size, all.length);
+  assert.equal(all.filter(({ change }) => change.row !== undefined).length, texts.length);
 });

@@ -124,7 +124,7 @@ function decodedKey(key: Data): Row | undefined {
 }
 
 /** The default converter reads a JSON string as text with its quotes. */
-function unquoted({ value }: Data): string | undefined {
+export function unquoted({ value }: Pick<Data, "value">): string | undefined {
   if (typeof value !== "string" || !value.startsWith('"') || !value.endsWith('"')) return undefined;
   try {
     return JSON.parse(value) as string;

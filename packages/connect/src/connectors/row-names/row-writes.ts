@@ -8,7 +8,7 @@
  */
 import { printJson } from "@samsa/values";
 import { documentOf, keyText } from "../row-changes/document.ts";
-import type { Row, RowChange } from "../row-changes/row-change.ts";
+import { type Row, type RowChange, unquoted } from "../row-changes/row-change.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -48,6 +48,8 @@ export function namedChanges(change: RowChange, key: Row, nameOf: (text: string)
   const { undecodedKey } = change;
   const named = namedChange(change, key, nameOf);
   if (undecodedKey === undefined) return [named];
+  // With quotes of its own, the text is the former name of another row, whose writes would delete this one.
+  if (unquoted({ value: keyText(key) }) !== undefined) return [namedChange(change, undecodedKey, nameOf)];
   const former = namedChange({ ...change, row: undefined }, undecodedKey, nameOf);
   return former.name === named.name ? [named] : [former, named];
 }

@@ -1,7 +1,7 @@
 /** Records as the content of an object: lines of JSON, or a table with the columns of all its records. */
 import { Instant } from "@js-joda/core";
 import { compress, compression } from "@samsa/protocol/records";
-import { isPlainObject, parseExactJson, printJson } from "@samsa/values";
+import { fieldOf, isPlainObject, parseExactJson, printJson } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
@@ -56,7 +56,7 @@ function jsonOf({ schema, value }: SinkRecord["value"]): unknown {
 function tableOf(rows: readonly string[]): string {
   const all = rows.map((row) => parseExactJson(row) as Fields);
   const columns = [...new Set(all.flatMap((row) => Object.keys(row)))];
-  return stringify([columns.map(safeCell), ...all.map((row) => columns.map((column) => cellOf(row[column])))]);
+  return stringify([columns.map(safeCell), ...all.map((row) => columns.map((column) => cellOf(fieldOf(row, column))))]);
 }
 
 function cellOf(value: unknown): string {
