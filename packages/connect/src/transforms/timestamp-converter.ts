@@ -49,7 +49,7 @@ function timeMsOf({ schema, logical, value }: Data, { pattern, unit, nowMs }: Ti
   const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
   if (typeof value !== "bigint" && !(typeof value === "number" && Number.isFinite(value))) throw notTime();
   let timeMs: number;
-  if (dateNames.has(schema?.name) || logical?.kind === "date") timeMs = Number(value) * dayMs;
+  if (dateNames.has(schema?.name) || (schema?.logical ?? logical)?.kind === "date") timeMs = Number(value) * dayMs;
   else if (schema?.name === logicalNames.time || schema?.name === logicalNames.timestamp) timeMs = Number(value);
   else if (typeof value === "bigint" || Number.isInteger(value))
     timeMs = Number((BigInt(value) * unit) / nanosecondsPerMs);

@@ -102,3 +102,10 @@ test("unwrap replaces null with the column's default only if replace.null.with.d
     state: "new",
   });
 });
+
+test("TimestampConverter reads days if only the header says that a field with a schema is a date", () => {
+  const convert = chainOf({ type: "TimestampConverter", field: "day", "target.type": "string", format: "yyyy-MM-dd" });
+  const days: Schema = { type: "struct", fields: [{ field: "day", type: "int32", logical: { kind: "date" } }] };
+  const record = { ...recordOf(null), value: { schema: days, value: { day: 19_724 } } };
+  assert.deepEqual(convert(record)?.value.value, { day: "2024-01-02" });
+});

@@ -112,11 +112,17 @@ cases.set("a truncate record precedes the snapshot of a table whose key is redef
   assert.doesNotMatch(await shop.status(), /trace/);
   await shop.sql.unsafe("ALTER TABLE items DROP CONSTRAINT items_pkey, ADD PRIMARY KEY (v)");
   assert.deepEqual((await shop.operations("items", "r")).slice(5), ["t", "r"]);
-  await eventually(async () => assert.match(await shop.sinkStatus(), /RUNNING.*lacks the column id of the primary key/));
+  await eventually(async () =>
+    assert.match(await shop.sinkStatus(), /RUNNING.*lacks the column id of the primary key/),
+  );
 });
 
 cases.set("the status names a redefined key if the table gets no truncate record", async (create) => {
-  for (const settings of [{ "snapshot.on.alter": "false" }, { "topic.creation.default.partitions": "2" }, { "topic.creation.default.cleanup.policy": "compact" }]) {
+  for (const settings of [
+    { "snapshot.on.alter": "false" },
+    { "topic.creation.default.partitions": "2" },
+    { "topic.creation.default.cleanup.policy": "compact" },
+  ]) {
     const shop = await create(items);
     await shop.configure(settings);
     await shop.operations("items", "r2");

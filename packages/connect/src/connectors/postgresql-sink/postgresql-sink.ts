@@ -3,11 +3,11 @@
 import { placeholderTest } from "@samsa/values";
 import type { Sql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
+import { isCompacted } from "../debezium/earlier-rows.ts";
 import { type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
 import { addressOfUrl, connectionOptions, withCertificates } from "../postgresql/connections/address.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
 import { rowSettings } from "../row-changes/row-settings.ts";
-import { isCompacted } from "../debezium/earlier-rows.ts";
 import { warnOnce } from "../warn-once.ts";
 import { StoredOffsets } from "./stored-offsets.ts";
 import { TableWriters } from "./table-writers.ts";

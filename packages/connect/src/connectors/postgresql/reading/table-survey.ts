@@ -124,7 +124,9 @@ export class TableSurvey {
         : (identityProblem(state.table) ?? publishProblem(state.table, publisher) ?? unreadable);
       const table = { ...state.table, published, isToPublish: published === undefined && unpublishable === undefined };
       const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
-      const customKey = (this.#customKeyOf(name) ?? []).filter((each) => state.columns.some((column) => column.name === each));
+      const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
+        state.columns.some((column) => column.name === each),
+      );
       const mark = { ...markOf(state, earlier), customKey };
       this.#remember(table, mark, published);
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
