@@ -8,7 +8,7 @@ export const commonSettings = {
     type: "string",
     importance: "high",
     group: "Common",
-    doc: "The connector, by its name or by the Java class that it replaces.",
+    doc: "The connector's name, or the Java class that it replaces.",
   },
   "tasks.max": {
     type: "int",
@@ -17,7 +17,7 @@ export const commonSettings = {
     max: 1000,
     importance: "high",
     group: "Common",
-    doc: "The most tasks of a sink. A source has one.",
+    doc: "The maximum number of tasks.",
   },
   "tasks.max.enforce": { type: "boolean", default: true, importance: "low", group: "Common", doc: "Changes nothing." },
   "key.converter": { type: "string", optional: true, importance: "low", group: "Common", doc: "The format of keys." },
@@ -41,7 +41,7 @@ export const commonSettings = {
     values: ["restart", "none"],
     importance: "low",
     group: "Common",
-    doc: "Changes nothing: secrets are read when a connector starts.",
+    doc: "Has no effect: secrets are read when a connector starts.",
   },
   transforms: {
     type: "list",
@@ -56,7 +56,7 @@ export const commonSettings = {
     default: 0,
     importance: "medium",
     group: "Error Handling",
-    doc: "Changes nothing: after an outage, tasks start again by themselves for as long as it lasts.",
+    doc: "Has no effect: after an outage, tasks are restarted for as long as it lasts.",
   },
   "errors.retry.delay.max.ms": {
     type: "long",
@@ -85,21 +85,21 @@ export const commonSettings = {
     default: false,
     importance: "medium",
     group: "Error Handling",
-    doc: "Whether that line has the topic, partition and offset.",
+    doc: "Whether the log line includes the topic, partition and offset.",
   },
   "errors.deadletterqueue.topic.name": {
     type: "string",
     default: "",
     importance: "medium",
     group: "Error Handling",
-    doc: "The topic for skipped records. Sources have one, too.",
+    doc: "The dead letter queue topic for skipped records, also for sources.",
   },
   "errors.deadletterqueue.topic.replication.factor": {
     type: "int",
     default: -1,
     importance: "medium",
     group: "Error Handling",
-    doc: "The replicas of that topic if it is created; -1: those of other topics.",
+    doc: "The replication factor of the dead letter queue topic if it is created; -1: the default.",
   },
   "errors.deadletterqueue.context.headers.enable": {
     type: "boolean",
@@ -123,7 +123,7 @@ export const sourceSettings = {
     default: -1,
     importance: "low",
     group: "Topic Creation",
-    doc: "Their replicas; -1: the broker's default.",
+    doc: "The replication factor of topics that the connector creates; -1: the broker's default.",
   },
   "types.header": {
     type: "boolean",
@@ -138,7 +138,7 @@ export const sourceSettings = {
     values: ["requested", "required"],
     importance: "medium",
     group: "Exactly Once Support",
-    doc: "Changes nothing: records are always committed together with their offset.",
+    doc: "Has no effect: records are always committed together with their offset.",
   },
   "transaction.boundary": {
     type: "string",
@@ -146,7 +146,7 @@ export const sourceSettings = {
     values: ["poll"],
     importance: "medium",
     group: "Exactly Once Support",
-    doc: "What a connector yields together is in one transaction.",
+    doc: "Each batch that a connector yields is one transaction.",
   },
 } as const satisfies SettingDefinitions;
 

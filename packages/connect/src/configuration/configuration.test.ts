@@ -20,7 +20,7 @@ const http = { name: "out", "connector.class": "http", topics: "orders", url: "h
 const read = (more: Texts): Promise<ConnectorConfiguration> => readConfiguration({ ...http, ...more }, context);
 const refused = async (more: Texts): Promise<string[]> => (await read(more)).mistakes.map(({ setting }) => setting);
 
-test("comments, versions of plug-ins and the settings of other converters are accepted, and misspelt names are not", async () => {
+test("comments, plugin versions and other converters' settings are accepted; misspelled keys are rejected", async () => {
   const accepted: readonly Texts[] = [
     { _comment: "why", "//": "why" },
     { "connector.plugin.version": "1.0", "value.converter": "json", "value.converter.plugin.version": "4.3.1" },
@@ -37,7 +37,7 @@ test("comments, versions of plug-ins and the settings of other converters are ac
   assert.deepEqual(await refused({ "value.converter": "json", [misspelt]: "false" }), [misspelt]);
 });
 
-test("topic.creation.default has the settings of topics, and no others", async () => {
+test("topic.creation.default.* accepts only topic configs", async () => {
   const source = { name: "in", "connector.class": "file-source", file: "a.txt", topic: "a" };
   const more = { "topic.creation.default.cleanup.policy": "compact", "topic.creation.default.partition": "3" };
   const { newTopicConfigs, mistakes } = await readConfiguration({ ...source, ...more }, context);
@@ -48,7 +48,7 @@ test("topic.creation.default has the settings of topics, and no others", async (
   );
 });
 
-test("a new sink is refused if it would read its own dead letters, and any if topics.regex is not valid", async () => {
+test("a new sink that would consume its own dead letter queue is rejected, as is an invalid topics.regex", async () => {
   const letters = { "errors.deadletterqueue.topic.name": "dead", "errors.tolerance": "all" };
   const looping = async (config: Texts) =>
     readsDeadLetters((await read(config)).framework).map(({ setting }) => setting);
@@ -62,7 +62,7 @@ test("a new sink is refused if it would read its own dead letters, and any if to
   assert.match(mistakes.map(({ message }) => message).join(), /RE2, which has no lookaround/);
 });
 
-test("defaults that change records are stored with new connectors, and stored ones do not get them", async () => {
+test("defaults that affect records are stored with new connectors and do not apply to existing ones", async () => {
   const config = { "connector.class": "postgresql" };
   const created = withCreationDefaults(config, undefined);
   assert.equal(created["snapshot.on.alter"], "true");
@@ -71,7 +71,7 @@ test("defaults that change records are stored with new connectors, and stored on
   assert.equal((await read(config)).own["snapshot.on.alter"], false);
 });
 
-test("secrets are hidden in a message, also parts of a setting and encoded ones", async () => {
+test("secrets are masked in messages, including substrings of a setting and encoded forms", async () => {
   const { hide } = await read({
     url: "http://shop:pass%20word-1@127.0.0.1:1/in?key=query-secret",
     headers: "Authorization: Bearer ${env:TOKEN} | X-Key: literal-key",
@@ -84,7 +84,7 @@ test("secrets are hidden in a message, also parts of a setting and encoded ones"
   assert.equal(hide("token/of the+worker token%2Fof%20the%2Bworker"), "${env:TOKEN} ${env:TOKEN}");
 });
 
-test("a configuration without secrets keeps references and public settings", async () => {
+test("masking a configuration keeps config provider references and non-secret settings", async () => {
   const { definitions } = await read({});
   const config = {
     ...{ url: "http://host/token", headers: "${env:HEADERS}", topics: "orders" },

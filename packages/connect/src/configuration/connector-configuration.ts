@@ -179,7 +179,7 @@ function converterIn(
       didYouMean(
         written,
         available.flatMap((each) => each.names),
-      ) || ` There are ${names.join(", ")}.`;
+      ) || ` Valid names are ${names.join(", ")}.`;
     const message = `There is no converter ${written.slice(0, 200)}.${hint}`;
     return { converter: undefined, definitions: {}, mistakes: [{ setting, message }] };
   }
@@ -221,7 +221,7 @@ function rulesBehind(prefix: string, { ignored = [], refused = {} }: SettingRule
 
 function wrongTopics({ topics, "topics.regex": regex }: FrameworkSettings): SettingMistake[] {
   if (topics.length > 0 && regex !== "")
-    return [{ setting: "topics.regex", message: "There can be topics or topics.regex, but not both." }];
+    return [{ setting: "topics.regex", message: "Only one of topics and topics.regex may be set." }];
   if (topics.length === 0 && regex === "")
     return [{ setting: "topics", message: "A value is required: the topics to read, or topics.regex" }];
   return topics.flatMap((topic) => wrongNames("topics", topic));
@@ -232,7 +232,7 @@ const deadLetterTopic = "errors.deadletterqueue.topic.name";
 /** `topic`: not a text if there is none. */
 function wrongNames(setting: string, topic: unknown): SettingMistake[] {
   if (typeof topic !== "string" || topic === "" || /^(?!\.{1,2}$)[\w.-]{1,249}$/.test(topic)) return [];
-  const message = `${topic.slice(0, 300)} is not the name of a topic: it has up to 249 letters, digits, dots, - and _.`;
+  const message = `${topic.slice(0, 300)} is not a valid topic name: expected up to 249 letters, digits, dots, - and _.`;
   return [{ setting, message }];
 }
 

@@ -131,7 +131,7 @@ const reasons: Readonly<Record<string, RegExp>> = {
 const testdata = (name: string): URL => new URL(`testdata/${name}.tsv`, import.meta.url);
 const linesOf = (name: string): string[] => readFileSync(testdata(name), "utf8").trimEnd().split("\n");
 
-test("transforms and converters have Kafka's results, except for the recorded differences", async () => {
+test("transforms and converters match Kafka's results, except for the documented differences", async () => {
   const differences: string[] = [];
   const unused = new Set(Object.keys(reasons));
   for (const line of linesOf("kafka-vectors")) {

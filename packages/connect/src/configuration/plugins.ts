@@ -56,7 +56,7 @@ export class Plugins {
   /** What to say if there is no connector of this name. */
   unknown(written: string): string {
     const names = this.connectors.map(({ name }) => name).join(", ");
-    if (written === "") return `The configuration needs connector.class. There are ${names}.`;
+    if (written === "") return `The configuration needs connector.class. Available connectors are ${names}.`;
     const known = this.connectors.flatMap(({ name, replaces }) => [name, ...replaces]);
     return `There is no connector ${written.slice(0, 200)}.${didYouMean(written, known)} Available connectors are: ${names}.`;
   }

@@ -77,7 +77,7 @@ export function recordChain(
     const written = given.written[setting];
     const message =
       written === undefined
-        ? `A value is required. There are ${names.join(", ")}.`
+        ? `A value is required. Valid values are ${names.join(", ")}.`
         : `${written.slice(0, 200)} is not known here.${didYouMean(written, names) || ` There are ${names.join(", ")}.`}`;
     mistakes.push({ setting, message });
   };

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sink, source } from "./index.ts";
 
-test("a connector gets its settings in the declared types, and says which kind it is", async () => {
+test("a connector receives its settings in the declared types and reports its type", async () => {
   const counter = source({
     config: { path: "string", "batch.size": { type: "int", default: 100 }, note: { type: "string", optional: true } },
     async *read({ config, offset }) {

@@ -15,7 +15,7 @@ export class Merged<Item> {
 
   /** Resolves when all sources have ended. Whoever calls it has told them to. Items that were not taken are dropped. */
   async ended(): Promise<void> {
-    this.fail(new Error("the sources were told to end"));
+    this.fail(new Error("the source tasks are stopping"));
     for (const { taken } of this.#offered) taken();
     await Promise.all(this.#pulling);
   }

@@ -29,7 +29,7 @@ for (const [replacesNull, expected] of [
 
 const text = async (data: Data): Promise<string> => String(await plainConverter.toBytes("t", data));
 
-test("without a converter, text that is not JSON stays text, and numbers keep their digits", async () => {
+test("without a converter, non-JSON text stays text and numbers keep their precision", async () => {
   const lines = [
     "[INFO] started",
     "{main} 1",
@@ -41,13 +41,13 @@ test("without a converter, text that is not JSON stays text, and numbers keep th
   assert.deepEqual((await plainConverter.fromBytes("t", invalid)).value, invalid);
 });
 
-test("without a schema, a Date, a Map, a Set, bytes and infinities are written, and an invalid Date is refused", async () => {
+test("schemaless JSON serializes Date, Map, Set, bytes and infinities, and rejects an invalid Date", async () => {
   const value = [new Date(0), new Map([["a", 1n]]), new Map([[1, 2]]), new Set([1]), Uint8Array.of(255), -Infinity];
   assert.equal(await text({ value }), '["1970-01-01T00:00:00.000Z",{"a":1},[[1,2]],[1],"/w==","-Infinity"]');
   await assert.rejects(text({ value: { at: new Date(Number.NaN) } }), /Invalid Date/);
 });
 
-test("with a schema, a Date becomes the number of its type, and a misfit names its path", async () => {
+test("with a schema, a Date is serialized as its logical type's number, and a mismatch error has its path", async () => {
   const struct = (field: Schema): Schema => ({ type: "struct", fields: [{ type: "array", items: field, field: "a" }] });
   const written = (field: Schema, item: unknown) => text({ schema: struct(field), value: { a: [item] } });
   assert.equal(await written(timestampSchema, new Date(5)), '{"a":[5]}');

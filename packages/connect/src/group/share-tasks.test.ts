@@ -28,7 +28,7 @@ function claimsOf(shares: Shares, round: number): Map<string, Claims> {
   return new Map(Array.from(shares, ([id, tasks]) => [id, { round, tasks }]));
 }
 
-test("a new worker gets its part when the others have given it up, and nothing else moves", () => {
+test("a new worker gets its tasks after the others have revoked them, and no other task moves", () => {
   const counts = new Map([
     ["orders", 4],
     ["rows", 2],
@@ -58,7 +58,7 @@ test("of two workers that claim a task, the one with the later assignment keeps 
   assert.deepEqual([sizeOf(shares.get("woken")), sizeOf(shares.get("rightful"))], [0, 1]);
 });
 
-test("whoever comes and goes, each task has one worker, the shares are even, and few tasks move", () => {
+test("as workers join and leave, each task has one worker, assignments are balanced and few tasks move", () => {
   const change = fc.record({
     workers: fc.uniqueArray(fc.constantFrom<string[]>("a", "b", "c", "d", "e"), { minLength: 1 }),
     counts: fc.dictionary(fc.constantFrom("orders", "rows", "files", "__proto__"), fc.nat(9)),

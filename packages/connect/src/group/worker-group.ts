@@ -6,7 +6,7 @@
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { GroupMember } from "@samsa/client/internals";
-import type { Logger } from "@samsa/env";
+import { type Logger, sleep } from "@samsa/env";
 import { ConnectError, reasonOf } from "../connect-error.ts";
 import {
   type Assignment,
@@ -24,7 +24,7 @@ export class OtherWorker extends Error {
   readonly worker: WorkerAddress;
 
   constructor(worker: WorkerAddress) {
-    super(`The worker ${worker.workerId} carries this out.`);
+    super(`The worker ${worker.workerId} is responsible for this request.`);
     this.worker = worker;
   }
 }
@@ -166,7 +166,7 @@ export class WorkerGroup {
       if (clock.monotonicMs() >= endMs || this.#isClosed)
         throw new ConnectError(
           503,
-          this.#problem ?? "No worker is elected to carry out changes at the moment. Try again in a few seconds.",
+          this.#problem ?? "The workers have no leader at the moment. Try again in a few seconds.",
         );
       await this.#sleep(lookMs);
     }
@@ -191,7 +191,7 @@ export class WorkerGroup {
   }
 
   #sleep(delayMs: number): Promise<void> {
-    return new Promise((resolve) => void this.#kafka.cluster.world.clock.setTimer(delayMs, resolve));
+    return sleep(this.#kafka.cluster.world.clock, delayMs);
   }
 
   #claimed(): TaskNumbers {

@@ -76,7 +76,7 @@ export class Storage {
   /** For states that nobody waits for. */
   notice(records: readonly RecordToStore[]): void {
     this.#store(this.#statusesTopic, records).catch((error: unknown) =>
-      this.#logger.warn(`A state is not stored: ${reasonOf(error)}`),
+      this.#logger.warn(`A status could not be stored: ${reasonOf(error)}`),
     );
   }
 

@@ -68,7 +68,7 @@ export class BadRecords {
     counts.skipped++;
     if (framework["errors.log.enable"]) {
       const where = framework["errors.log.include.messages"] ? { topic, partition, offset } : {};
-      logger.warn(`A record is left out: ${reason}`, { stage, ...where });
+      logger.warn(`A record is skipped: ${reason}`, { stage, ...where });
     }
     // A sink that reads its own dead letters would refuse them again, until the disk is full.
     if (deadLetterTopic === "" || (offset !== undefined && topic === deadLetterTopic)) return undefined;

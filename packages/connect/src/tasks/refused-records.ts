@@ -43,7 +43,7 @@ async function refusalOf(
   producer: Producer<Bytes, Bytes>,
   records: readonly RecordForTopic[],
 ): Promise<KafkaError | undefined> {
-  const triedOnly = new Error("The records were only tried.");
+  const triedOnly = new Error("The transaction was only a trial.");
   try {
     await producer.transaction(async (transaction) => {
       await sendRecords(transaction, records);

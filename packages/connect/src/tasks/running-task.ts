@@ -52,7 +52,7 @@ export class RunningTask {
     this.#stopping.abort();
     const late = Promise.withResolvers<void>();
     const timer = this.#options.clock.setTimer(stopMsMax, () => {
-      this.#options.left(`The task has not ended within ${stopMsMax / 1000} s, and is left alone.`);
+      this.#options.left(`The task has not stopped within ${stopMsMax / 1000} s, and is abandoned.`);
       late.resolve();
     });
     await Promise.race([this.#running, late.promise]);

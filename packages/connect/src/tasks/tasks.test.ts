@@ -47,7 +47,7 @@ test("a batch that exceeds the producer's memory is committed, and a sink gets i
   for (const name of worker.names) await worker.delete(name);
 });
 
-test("a source is read only a limited number of bytes ahead, and its offset is stored as it was yielded", async () => {
+test("a source's read-ahead is bounded in bytes, and its offset is stored as it was yielded", async () => {
   const value = { value: { row: { body: "x".repeat(500_000) } } };
   let aheadMax = 0;
   const rows = source({
@@ -85,7 +85,7 @@ test("a record above 1 MB needs only the topic's max.message.bytes, which the er
   for (const name of worker.names) await worker.delete(name);
 });
 
-test("a source fails with advice if a value is not wrapped, or if its offset is not JSON", async () => {
+test("a source task fails with a hint if it yields a bare value or an offset that is not JSON", async () => {
   const record = { value: { value: 1 } };
   const wrong: Readonly<Record<string, readonly [batch: object, advice: RegExp]>> = {
     object: [{ records: [{ value: { id: 1 } }], offset: {} }, /value is not wrapped/],

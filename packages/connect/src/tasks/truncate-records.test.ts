@@ -45,7 +45,7 @@ test("a truncate record is dropped if the transforms leave neither a value nor i
   assert.equal(isTruncateDropped(empty, undefined), false);
 });
 
-test("a key of Redis is a row only if its name consists of its values", () => {
+test("a Redis key is treated as a row only if its name is built from the row's values", () => {
   for (const [name, stored, expected] of [
     ["users:7", { id: 7, name: "Ada" }, true],
     ["users:7:2026-01-01Z", { id: "7", day: "2026-01-01" }, true],

@@ -57,7 +57,7 @@ async function received(record: ConnectRecord, converter: Converter, topic = rec
 
 const typeTexts = (record: ConnectRecord) => Object.values(typesOf(record)).map((type) => type && printType(type));
 
-test("the header has the types of key and row, and is computed once for a schema", () => {
+test("the types header describes key and value, and is computed once per schema", () => {
   const headers = headersOf(plainConverter, { "unavailable.value.placeholder": "same" });
   assert.deepEqual(JSON.parse(String(headers.of(change)?.value)), {
     ...{ topic: "orders", envelope: "debezium", key: "struct<id int64>", placeholder: "same" },
@@ -68,7 +68,7 @@ test("the header has the types of key and row, and is computed once for a schema
   assert.equal(String(tombstone?.value), '{"topic":"orders","key":"struct<id int64>"}');
 });
 
-test("a record gets no header if its format loses no type, and `logical` is not serialized", async () => {
+test("a record gets no types header if its format preserves all types, and `logical` is not serialized", async () => {
   const record = (field: Schema): ConnectRecord => ({
     ...change,
     key: { value: null },
@@ -91,11 +91,11 @@ for (const [name, converter] of Object.entries({ plain: plainConverter, bare: js
     }
   });
 
-test("a header of another topic is ignored", async () => {
+test("a types header from another topic is ignored", async () => {
   assert.deepEqual(typeTexts(await received(change, plainConverter, "results")), [undefined, undefined]);
 });
 
-test("transforms move a type with its field, and replace it if they change the value", async () => {
+test("transforms move a field's type with the field, and replace the type if they change the value", async () => {
   const steps = [{ type: "unwrap" }, { type: "ReplaceField", exclude: "tax", renames: "price:cost" }];
   const decimal = "decimal(10,2) as text";
   const expectations = [
@@ -120,7 +120,7 @@ test("transforms move a type with its field, and replace it if they change the v
   }
 });
 
-test("without a header and a schema, the types are those of source.columns", () => {
+test("without a types header or a schema, column types come from source.columns", () => {
   const value = { after: { id: 1, price: "12.30" }, source: { columns: "bigint|numeric(10,2)" }, op: "c" };
   const record = { ...change, key: { value: { id: 1 } }, value: { value } };
   assert.deepEqual(typeTexts(record), ["struct<id int64>", "struct<id int64,price decimal(10,2) as text>"]);

@@ -1,6 +1,6 @@
 /** A worker on a node of its own, with connectors of the test. */
 import { Kafka, type KafkaOptions } from "@samsa/client";
-import { createRealWorld, type Logger, silentLogger } from "@samsa/env";
+import { createRealWorld, type Logger, silentLogger, sleep } from "@samsa/env";
 import { type ConnectorPlugin, Plugins } from "../configuration/plugins.ts";
 import { noSecrets } from "../configuration/secrets.ts";
 import type { MachineAccess, SinkConnector, SourceConnector } from "../connector/index.ts";
@@ -28,7 +28,7 @@ export function testPlugin(
 
 /** Resolves when the condition holds. */
 export async function until({ cluster }: Kafka, holds: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise<void>((resolve) => cluster.world.clock.setTimer(10, resolve));
+  while (!(await holds())) await sleep(cluster.world.clock, 10);
 }
 
 /** `cluster`: the address of a broker, or how to connect to it. */

@@ -98,7 +98,7 @@ export const outbox = transformPlugin({
       default: "warn",
       values: ["warn", "error", "fatal"],
       importance: "low",
-      doc: "fatal: the task stops when a row is updated; otherwise updates are left out.",
+      doc: "fatal: the task stops when a row is updated; otherwise updates are skipped.",
     },
     "route.by.field": { type: "string", default: "aggregatetype", importance: "low", doc: "Decides the topic." },
     "route.topic.regex": {

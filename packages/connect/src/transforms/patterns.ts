@@ -1,4 +1,5 @@
 /** Java's regular expressions, in linear time: an expression from a configuration must not stop the worker. */
+import { messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 
 export interface Pattern {
@@ -46,7 +47,7 @@ export function wrongPattern(expression: string): string | undefined {
     RE2JS.compile(expression);
     return undefined;
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     return `${expression} is not a regular expression of RE2, which has no lookaround and no backreferences: ${reason}`;
   }
 }

@@ -54,7 +54,7 @@ const expectations: readonly (readonly [settings: Readonly<Record<string, string
 ];
 
 for (const [settings, expected] of expectations)
-  test(`${settings.type} changes records with and without a schema alike, and leaves tombstones`, () => {
+  test(`${settings.type} transforms records with and without a schema alike, and passes tombstones through`, () => {
     for (const hasSchema of [false, true]) {
       const changed = chainOf(settings)(recordOf(order, hasSchema));
       const { topic, key, value, headers } = changed ?? {};
@@ -72,7 +72,7 @@ for (const [settings, expected] of expectations)
     }
   });
 
-test("an empty cell becomes no number and no time, and other texts are refused", () => {
+test("an empty cell is not cast to a number or timestamp, and other invalid text is rejected", () => {
   const cast = chainOf({ type: "Cast", spec: "id:int64,price:float64" });
   assert.deepEqual(cast(recordOf({ id: "", price: " " }))?.value.value, { id: null, price: null });
   assert.throws(() => cast(recordOf({ id: "12.5" })), /12.5 is not a whole number/);

@@ -175,7 +175,7 @@ export class ConnectorLead {
     const late = "The connector was changed before it had divided its work.";
     const divided = await unlessAborted(signal, connector.tasks(context, tasksMax), late);
     if (divided.length > tasksMax)
-      throw new ConfigurationRefused(`The connector wants ${divided.length} tasks, and tasks.max is ${tasksMax}.`);
+      throw new ConfigurationRefused(`The connector requests ${divided.length} tasks, but tasks.max is ${tasksMax}.`);
     return divided.map(stored);
   }
 

@@ -58,7 +58,7 @@ test("a source's problem is in its status until it is cleared, and its lag is un
   assert.equal(worker.counts("in")[0]?.behindRecords, undefined);
 });
 
-test("a sink that has committed no offset is behind by all records of its topics", async () => {
+test("the lag of a sink without committed offsets is all records of its topics", async () => {
   const { worker, kafka } = opened;
   await kafka.admin().topics.create([{ name: "rows", partitions: 2 }]);
   await using producer = kafka.producer();

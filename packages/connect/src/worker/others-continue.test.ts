@@ -50,7 +50,7 @@ async function lettersIn({ kafka }: TestWorker, topic: string, count: number) {
   return letters;
 }
 
-test("rows that a source or a topic refuses become dead letters, and the others arrive", async () => {
+test("rows rejected by a source or a topic go to the dead letter queue, and the others are delivered", async () => {
   const topicOf = (number: number) => (number === 5 ? "not a topic" : number > 6 ? "small" : "rows");
   const contentOf = (number: number) => (number === 8 ? "x".repeat(5000) : number);
   await using opened = await openTestWorker(node.bootstrapServers, {
@@ -76,7 +76,7 @@ test("rows that a source or a topic refuses become dead letters, and the others 
   assert.deepEqual([counts?.records, counts?.skipped], [7, 3]);
 });
 
-test("a sink goes on without the records and the topic that it refuses", async () => {
+test("a sink skips the records and the topic that it rejects and keeps running", async () => {
   const written: string[] = [];
   let batches = 0;
   const picky = sink({
@@ -108,7 +108,7 @@ test("a sink goes on without the records and the topic that it refuses", async (
   await opened.worker.delete("tables");
 });
 
-test("connectors that hang or fail leave the others alone, and can be removed", async () => {
+test("connectors that hang or fail do not affect the others and can be deleted", async () => {
   const written: unknown[] = [];
   const collector = sink({ config: {}, write: (records) => void written.push(...records) });
   const hanging = sink({ config: {}, write: () => forever });

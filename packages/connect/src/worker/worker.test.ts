@@ -23,7 +23,7 @@ const counter = source({
   },
 });
 
-test("a source writes each record once, also over restarts of its worker", async () => {
+test("a source writes each record exactly once across worker restarts", async () => {
   const connectors = { counter };
   const config = { "connector.class": "counter", topic: "counts" };
   {
@@ -128,7 +128,7 @@ test("while the schema registry is down no record counts as bad, and all arrive 
   await registry.close();
 });
 
-test("connectors and positions of a worker that was alone are taken over as they are", async () => {
+test("connectors and offsets of a standalone worker are taken over unchanged", async () => {
   const kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
   const config = { "connector.class": "counter", topic: "kept", name: "kept" };
   const stored: Readonly<Record<string, readonly (readonly [key: string, value: object])[]>> = {
@@ -161,7 +161,7 @@ test("connectors and positions of a worker that was alone are taken over as they
   await kafka.close();
 });
 
-test("a task of an earlier division cannot write any more, even if no later task has its id", async () => {
+test("a task of an earlier generation is fenced, even if no current task has its id", async () => {
   const shared = source({
     config: { topic: "string" },
     tasks: (_, tasksMax) => Array.from({ length: tasksMax }, (_, part) => ({ part: String(part) })),
@@ -184,7 +184,7 @@ test("a task of an earlier division cannot write any more, even if no later task
   await worker.delete("shared");
 });
 
-test("a truncate record that a source's transform drops is in the status, beside the source's own problem", async () => {
+test("a truncate record dropped by a source's transform is reported in the status, along with the source's problem", async () => {
   const truncating = source({
     config: {},
     async *read({ report }) {

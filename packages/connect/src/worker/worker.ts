@@ -107,7 +107,7 @@ export class Worker {
     await this.group.checkMembers();
     await this.storage.open();
     this.#isOpen = true;
-    this.#logger.debug("The worker knows its connectors", { connectors: this.names.length });
+    this.#logger.debug("The worker has loaded its connector configurations", { connectors: this.names.length });
   }
 
   /** Joins the other workers, and gets tasks. `own`: where clients and other workers reach this one. */
@@ -205,7 +205,7 @@ export class Worker {
       const { workerId } = this.storage.statuses.tasks(name).get(task) ?? {};
       const worker = this.group.workers.find((each) => each.workerId === workerId);
       if (worker === undefined)
-        throw new ConnectError(409, `The task ${name}-${task} runs on no worker at the moment.`);
+        throw new ConnectError(409, `The task ${name}-${task} is not assigned to a worker at the moment.`);
       throw new OtherWorker(worker);
     }
     await this.#connectors.get(name)?.restartTask(task);

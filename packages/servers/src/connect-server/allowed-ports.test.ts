@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allowedAddressIn } from "./allowed-ports.ts";
 
-test("ports are allowed with and without a host, and no others", () => {
+test("the port allowlist accepts entries with and without a host, and rejects other ports", () => {
   const addressOf = allowedAddressIn(["8090", "0.0.0.0:8091", " [::1]:8092"]);
   assert.deepEqual(
     [8090, 8091, 8092].map((port) => addressOf(port).host),

@@ -10,7 +10,7 @@ export interface FailedAnswer {
 export function failureOf(error: unknown): FailedAnswer {
   // Errors of fastify have a status of their own, and do not pass `Error.isError`.
   const { message = String(error), statusCode = 500 } = (error ?? {}) as Partial<ConnectError>;
-  if (KafkaError.is(error)) return answer(500, `The cluster does not answer: ${message}`);
+  if (KafkaError.is(error)) return answer(500, `The cluster does not respond: ${message}`);
   return answer(statusCode, message);
 }
 

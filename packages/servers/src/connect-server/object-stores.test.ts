@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { contentOf, createRealWorld, silentLogger } from "@samsa/env";
 import { objectStoresOf } from "./object-stores.ts";
 
-test("the worker's session token is only sent with the worker's key, and no key leaves its bucket or folder", async () => {
+test("the worker's session token is sent only with its own access key, and keys are confined to their bucket or folder", async () => {
   const received: IncomingHttpHeaders[] = [];
   await using server = createServer(({ headers }, response) => {
     received.push(headers);

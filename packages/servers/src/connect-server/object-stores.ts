@@ -1,7 +1,7 @@
 /** The object stores that connectors may open: folders for their files, and buckets of S3 servers. */
 import type { MachineAccess } from "@samsa/connect/connector";
 import { ConfigurationRefused } from "@samsa/connect/connector";
-import type { World } from "@samsa/env";
+import { type World, messageOf } from "@samsa/env";
 import { type Environment, locateStore } from "@samsa/stores";
 
 export function objectStoresOf(
@@ -15,7 +15,7 @@ export function objectStoresOf(
     try {
       return locateStore(`s3://${place.bucket}`, { environment, s3 }).open(world);
     } catch (error) {
-      throw new ConfigurationRefused(`${Error.isError(error) ? error.message : String(error)}.`);
+      throw new ConfigurationRefused(`${messageOf(error)}.`);
     }
   };
 }

@@ -37,7 +37,7 @@ export class OtherWorkers {
       return await this.#ask(request, body, { url, answerMsMax: changeMsMax }, user);
     } catch (error) {
       if (!(error instanceof NotForwarded)) throw error;
-      throw new ConnectError(503, `Another worker, ${workerId}, carries this out: ${error.message}`);
+      throw new ConnectError(503, `The request could not be forwarded to the worker ${workerId}: ${error.message}`);
     }
   }
 

@@ -71,6 +71,6 @@ async function load(file: string): Promise<SourceConnector | SinkConnector> {
   const isSink = connector.type === "sink" && (connector.write ?? connector.open) !== undefined;
   if ((isSource || isSink) && typeof connector.config === "object") return connector as SourceConnector | SinkConnector;
   throw new StartError(
-    `${file} is no connector: its default export must be source({…}) or sink({…}) of samsa/connect.`,
+    `${file} is not a connector: its default export must be source({…}) or sink({…}) of samsa/connect.`,
   );
 }

@@ -3,6 +3,7 @@
  * `testdata/kafka-connect-rest.jsonl` has them in order: first about `shop`, a connector of Debezium, which has a
  * stand-in with the same settings here; then about Kafka's connectors for files.
  */
+import { sleep } from "@samsa/env";
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -91,7 +92,7 @@ function shapeOf({ path }: Recorded, answer: unknown): unknown {
   return comparable(answer);
 }
 
-test("recorded calls get the same status, fields and states", async (context) => {
+test("requests recorded from Kafka Connect get the same status codes, fields and states", async (context) => {
   await using node = await startNode();
   const folder = mkdtempSync(join(tmpdir(), "samsa-connect-"));
   context.after(() => rmSync(folder, { recursive: true }));
@@ -137,7 +138,7 @@ test("recorded calls get the same status, fields and states", async (context) =>
       } catch (error) {
         // States and offsets follow a change; everything else is answered at once.
         if (call.method !== "GET" || clock.monotonicMs() > endMs) throw error;
-        await new Promise<void>((resolve) => void clock.setTimer(20, resolve));
+        await sleep(clock, 20);
       }
     }
   }

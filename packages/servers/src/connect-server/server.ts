@@ -51,7 +51,7 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     if (request.headers[forwardedHeader] !== undefined)
       throw new ConnectError(
         409,
-        "The workers are electing the one that carries out changes. Try again in a few seconds.",
+        "The workers are electing a leader. Try again in a few seconds.",
       );
     if (other.url === worker.group.own?.url)
       throw new ConnectError(

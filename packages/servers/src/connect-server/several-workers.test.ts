@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { source } from "@samsa/connect/connector";
 import { openTestWorker, until } from "@samsa/connect/testing";
-import { createRealWorld, silentLogger } from "@samsa/env";
+import { createRealWorld, silentLogger, sleep } from "@samsa/env";
 import { startNode } from "samsa";
 import { clusterLogin } from "../http-security/cluster-login.ts";
 import { People } from "../http-security/people.ts";
@@ -36,7 +36,7 @@ interface Listed {
   readonly progress: { readonly records: number };
 }
 
-test("every worker answers every request, with the permissions of its user, and tasks move when one stops", async () => {
+test("every worker serves every request with the user's permissions, and tasks move when a worker stops", async () => {
   await using node = await startNode({
     users,
     properties: {
@@ -101,7 +101,7 @@ test("every worker answers every request, with the permissions of its user, and 
       const isRunning = status?.tasks.length === parts && status.tasks.every(({ state }) => state === "RUNNING");
       const places = [...new Set(status?.tasks.map(({ worker_id: id }) => id))].toSorted();
       if (isRunning && places.join() === workers.join() && (progress?.records ?? 0) >= records) return status.tasks;
-      await new Promise<void>((resolve) => void world.clock.setTimer(20, resolve));
+      await sleep(world.clock, 20);
     }
   };
   await reaches(first, [first.id, second.id], parts);

@@ -19,7 +19,7 @@ export function workerProperties(file: string | undefined): WorkerProperties {
     const text = properties.get(key)?.trim();
     if (text === undefined || text === "" || text === "-1") return undefined;
     if (!/^\d{1,7}$/.test(text) || Number(text) === 0)
-      throw new StartError(`${key}=${text} in ${file} is not a whole number from 1 on.`);
+      throw new StartError(`${key}=${text} in ${file} is not a positive integer.`);
     return Number(text);
   };
   const topic = (kind: string, usualName: string, usualPartitions: number) => ({

@@ -56,7 +56,7 @@ export function clustersOfFile(file: string): readonly NamedCluster[] {
   if (clusters.length === 0)
     throw new StartError(`${file} names no cluster. Write a line for each: production=production.properties`);
   if (clusters.length > clustersMax)
-    throw new StartError(`${file} names ${clusters.length} clusters; one page shows at most ${clustersMax}.`);
+    throw new StartError(`${file} names ${clusters.length} clusters; one console shows at most ${clustersMax}.`);
   return clusters;
 }
 

@@ -34,7 +34,7 @@ async function serve(file: string, ...options: string[]): Promise<AsyncDisposabl
   };
 }
 
-test("each cluster has its address, and one that is down holds up no other", async () => {
+test("each cluster has its own console URL, and an unreachable cluster does not block the others", async () => {
   await using node = await startNode({ users: { shop: password }, topics: { orders: 1 } });
   const login = `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=x required username="shop" password="${password}";\n`;
   using directory = directoryWith({
@@ -68,7 +68,7 @@ test("each cluster has its address, and one that is down holds up no other", asy
   await waiting.catch(() => {});
 });
 
-test("users sign in to each cluster, and are still signed in to the others", async () => {
+test("users log in to each cluster separately and stay logged in to the others", async () => {
   await using node = await startNode({ users: { shop: password, store: password } });
   const reached = `bootstrap.servers=${node.bootstrapServers}\nsecurity.protocol=SASL_PLAINTEXT\n`;
   using directory = directoryWith({ clusters: "one=one\ntwo=two\n", one: reached, two: reached });
@@ -90,7 +90,7 @@ test("users sign in to each cluster, and are still signed in to the others", asy
   assert.deepEqual([(await ask("one", "visitor")).name, (await ask("two", "visitor")).name], ["shop", "store"]);
 });
 
-test("a file that names no cluster, or none that can be found, is refused", async () => {
+test("a clusters file without a cluster, or with one that cannot be located, is rejected", async () => {
   using directory = directoryWith({
     ...{ empty: "", lost: "a=b.properties\n", bare: "a=bare\n", dots: "..=empty\n", token: "a=login\n" },
     ...{ space: "far away=bare\n", old: Buffer.from("\xc5bo=bare\n", "latin1") },

@@ -190,7 +190,7 @@ async function serve(server: PageServer | Server, options: ConsoleOptions, termi
   );
   if (options.signIn === true && httpsConfig === undefined && !isLoopback(host))
     terminal.writeMessage(
-      "Users can only sign in on this machine, because the console is not encrypted: use --https-config FILE for others.",
+      "Users can only log in on this machine, because the console is not encrypted: use --https-config FILE for others.",
     );
   await new Promise<void>((resolve) => terminal.onInterrupt(resolve));
   if ("routing" in server) await server.close();

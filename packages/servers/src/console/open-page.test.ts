@@ -30,13 +30,13 @@ async function follow(address: string, feed: string, input: object): Promise<unk
   return (JSON.parse(data) as { readonly state: unknown }).state;
 }
 
-test("a node inside a program has a page when it is asked for one", async (context) => {
+test("an embedded node serves the console if it is enabled", async (context) => {
   await using without = await startNode();
   assert.equal(without.consoleAddress, undefined);
   await using node = await startNode({ topics: { orders: 2 }, consolePort: 0 });
   const address = node.consoleAddress ?? assert.fail("it has a page");
   assert.equal(pageProcesses().length, 0, "nobody has looked yet");
-  await context.test("it shows the cluster", async () => {
+  await context.test("the console shows the cluster", async () => {
     const page = await fetch(address);
     assert.equal(page.status, 200);
     assert.match(await page.text(), /<title>/);
@@ -46,13 +46,13 @@ test("a node inside a program has a page when it is asked for one", async (conte
       ["orders"],
     );
   });
-  await context.test("it knows what only the node knows", async () => {
+  await context.test("the console gets node-local data from the node", async () => {
     const { partitions } = (await follow(address, "topicLog", { topic: "orders" })) as { partitions: unknown[] };
     const segments = [{ baseOffset: 0, sizeInBytes: 0, largestTimestamp: -1 }];
     assert.equal(partitions.length, 2);
     for (const partition of partitions) assert.deepEqual((partition as { segments: unknown }).segments, segments);
   });
-  await context.test("its process is started again when it was killed", async () => {
+  await context.test("the console process is restarted after it is killed", async () => {
     const [first, ...others] = pageProcesses();
     assert(first !== undefined && others.length === 0);
     first.kill("SIGKILL");
@@ -60,7 +60,7 @@ test("a node inside a program has a page when it is asked for one", async (conte
     assert.equal((await fetch(address)).status, 200);
     assert.equal(pageProcesses().length, 2);
   });
-  await context.test("a port that is taken is said", async () => {
+  await context.test("a console port that is in use is reported", async () => {
     await assert.rejects(startNode({ consolePort: Number(new URL(address).port) }), /cannot listen/);
   });
   await node.stop();
@@ -88,7 +88,7 @@ function simulatedPage() {
   return { page, events, pass: (forMs: number) => simulation.run({ forMs, eventsMax: 100 }) };
 }
 
-test("the process is stopped when it is idle, and the next connection starts it again", async () => {
+test("the console process stops when idle, and the next connection restarts it", async () => {
   const { page, events, pass } = simulatedPage();
   for (const _ of ["first", "second"]) {
     page.take(new Socket(), Buffer.alloc(0));
@@ -103,7 +103,7 @@ test("the process is stopped when it is idle, and the next connection starts it 
   }
 });
 
-test("segments that cannot be read are reported as none", async () => {
+test("unreadable segments are reported as an empty list", async () => {
   const { page, events } = simulatedPage();
   await page.receive({ kind: "segments", id: 7, topic: "orders" });
   assert.deepEqual(events, [{ kind: "segments", id: 7, partitions: [] }]);

@@ -17,7 +17,7 @@ export function pagesDirectory(log: (line: string) => void): string {
   const turn = join(folder, "built.turn");
   while (isStale(folder, built)) {
     if (takesTurn(turn)) {
-      log("Building the page …");
+      log("Building the console …");
       try {
         build(folder, built);
       } finally {

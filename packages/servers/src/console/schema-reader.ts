@@ -2,7 +2,7 @@
 import { KafkaError, type RecordOrigin } from "@samsa/client";
 import { forwardedFor, type Voucher } from "@samsa/client/connections";
 import type { SchemaReader, SharedContext, SignedIn } from "@samsa/console/server";
-import { createRealWorld, silentLogger, type TlsOptions } from "@samsa/env";
+import { createRealWorld, silentLogger, type TlsOptions, messageOf } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import { textWriter } from "@samsa/registry/text-writer";
@@ -61,7 +61,7 @@ function schemaReader(options: RegistryOptions): SchemaReader {
         const write = await textWriter(options, subject);
         if (write !== undefined) return write(json);
       } catch (error) {
-        const reason = Error.isError(error) ? error.message : String(error);
+        const reason = messageOf(error);
         throw new KafkaError("BAD_VALUE", `${subject}: ${reason}`, { cause: error });
       }
       throw new KafkaError("BAD_VALUE", `The registry has no schema ${subject}.`);

@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { startNode } from "samsa";
 
-test("a secured node serves its page to other machines by HTTPS, with its own certificate", async (context) => {
+test("a secured node serves the console to remote hosts over HTTPS with its own certificate", async (context) => {
   await using node = await startNode({
     users: { anna: "secret" },
     tls: true,
@@ -28,19 +28,19 @@ test("a secured node serves its page to other machines by HTTPS, with its own ce
     return text(response);
   }
 
-  await context.test("people sign in", async () => {
+  await context.test("users can log in to the console", async () => {
     assert.match(await ask("listTopics", {}), /NOT_SIGNED_IN/);
     assert.equal(await ask("signIn", { name: "anna", password: "secret" }), '{"result":{"refusal":null}}');
     assert.match(cookie, /; Secure/);
     assert.match(await ask("listTopics", {}), /"orders"/);
   });
 
-  await context.test("a browser that asks without encryption is sent to HTTPS", async () => {
+  await context.test("a plain HTTP request is redirected to HTTPS", async () => {
     const { status, headers } = await fetch(`http://${address.host}/topics?find=o`, { redirect: "manual" });
     assert.deepEqual([status, headers.get("location")], [307, `${address.origin}/topics?find=o`]);
   });
 
-  await context.test("whoever watches the node needs no certificate", async () => {
+  await context.test("monitoring endpoints need no client certificate", async () => {
     assert.equal((await fetch(`http://${address.host}/healthz`)).status, 200);
     assert.equal((await fetch(node.metricsAddress ?? "")).status, 401);
   });

@@ -21,7 +21,7 @@ const headers = { host: "127.0.0.1", origin: "http://127.0.0.1", "content-type":
 /** The longest name that Kafka allows. */
 const unwritten = "x".repeat(249);
 
-test("users see the tables whose topics they may read, and why one cannot be written", async (context) => {
+test("users see the tables whose topics they may read, with any write error", async (context) => {
   await using node = await startNode({
     users,
     topics: { orders: 1, other: 1, salaries: 1, [unwritten]: 1 },
@@ -78,7 +78,7 @@ test("users see the tables whose topics they may read, and why one cannot be wri
   const mia = await signedIn("mia");
   const admin = await signedIn("admin");
 
-  await context.test("a table has its columns and rows", async () => {
+  await context.test("the console shows a table's columns and rows", async () => {
     tables.setTopics(known.slice(0, 1));
     let answer = await mia("orders");
     while (!(answer.result?.table?.rows > 0)) answer = await mia("orders");
@@ -90,7 +90,7 @@ test("users see the tables whose topics they may read, and why one cannot be wri
     assert.deepEqual(columns[0], { name: "n", type: "long" });
   });
   await context.test(
-    "a topic that may not be read is refused, also if all users share the catalog's login",
+    "a table is refused without read permission on its topic, even if all users share the catalog's login",
     async () => {
       const shared = await signedIn("mia", url.replace("//", "//admin:admin@"));
       assert.equal((await shared("orders")).result.table.rows, 1);
@@ -101,20 +101,20 @@ test("users see the tables whose topics they may read, and why one cannot be wri
       }
     },
   );
-  await context.test("a table that cannot be written says why", async () => {
+  await context.test("a table that cannot be written reports the cause", async () => {
     tables.setTopics(known);
     let answer = await admin("other");
     while (answer.result?.table?.problem == null) answer = await admin("other");
     assert.match(answer.result.table.problem, /belongs to the topic orders/);
   });
-  await context.test("a topic that is no table yet says whether it becomes one", async () => {
+  await context.test("a topic without a table yet reports whether a table is enabled for it", async () => {
     assert.deepEqual((await admin(unwritten)).result, { table: null, isWanted: false });
     await configs.alter([{ type: "topic", name: unwritten, set: { "samsa.table.name": "later" } }]);
     assert.deepEqual((await admin(unwritten)).result, { table: null, isWanted: true });
   });
 });
 
-test("before the first table nobody listens at the address, and an invalid one is refused", async () => {
+test("the catalog is not listening before the first table, and an invalid catalog URL is rejected", async () => {
   // Nothing listens at the first port of this machine.
   const { tables } = tablesCatalogs({ url: "http://127.0.0.1:1", address: "http://shop.example:8181" }, false);
   assert.equal(tables?.address, "http://shop.example:8181");

@@ -5,7 +5,7 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { readProperties } from "@samsa/commands/properties";
-import type { World } from "@samsa/env";
+import { type World, messageOf } from "@samsa/env";
 import { type CertificateTexts, certificateTexts, ServerCertificate } from "./server-certificate.ts";
 
 /** How often the keystore is checked for changes. */
@@ -50,8 +50,4 @@ export async function certificateOfFile(
   };
   if (store !== "") clock.setTimer(fileCheckMs, () => void look(), { background: true });
   return certificate;
-}
-
-function messageOf(error: unknown): string {
-  return Error.isError(error) ? error.message : String(error);
 }

@@ -5,7 +5,7 @@ import { type Logger, silentLogger } from "@samsa/env";
 import { startNode } from "samsa";
 import { clusterLogin } from "./cluster-login.ts";
 
-test("people log in by PLAIN and by SCRAM, and get one text for a wrong name and a wrong password", async () => {
+test("users log in with PLAIN and SCRAM, and get the same error for a wrong name and a wrong password", async () => {
   const warnings: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (line) => void warnings.push(line), child: () => logger };
   await using node = await startNode({ users: { anna: "secret" }, tls: true, logger });

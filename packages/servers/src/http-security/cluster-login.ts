@@ -60,7 +60,7 @@ export function clusterLogin(connection: () => KafkaOptions, voucher?: Voucher):
         await kafka.connect();
         // The owner is only a claim of the client until a broker confirms it.
         if (token !== undefined && (await describeServers(kafka, "any")).ofBroker?.principal !== `User:${name}`)
-          throw new KafkaError("SASL_AUTHENTICATION_FAILED", "The token has another owner.");
+          throw new KafkaError("SASL_AUTHENTICATION_FAILED", "The token belongs to another user.");
         mechanisms = [mechanism, ...mechanisms.filter((other) => other !== mechanism)];
         return { name, options, kafka };
       } catch (error) {

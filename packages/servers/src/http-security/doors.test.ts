@@ -74,7 +74,7 @@ function drawNode() {
   };
 }
 
-test("whoever has no name and no certificate is let in by the console and the metrics as by Kafka's ports", () => {
+test("the console and metrics admit anonymous clients exactly when the Kafka listeners do", () => {
   const seen = new Set<string>();
   for (let round = 0; round < 500; round++) {
     const { listeners, superUsers, allowsWithoutAcl, config } = drawNode();
@@ -119,7 +119,7 @@ async function post(url: URL, input: object, { localAddress, cookie = "" }: { lo
   return { result: JSON.parse(await text(answer)).result, cookie: answer.headers["set-cookie"]?.[0] };
 }
 
-test("who signs in at the console sees there what Kafka's port shows them from where they are", async () => {
+test("a console user has the same permissions as on the Kafka listener from the same address", async () => {
   const users = { admin: "0", anna: "1", ben: "2" };
   const addresses = ["127.0.0.1", "127.0.0.9"];
   const topics = Array.from({ length: 12 }, (_, index) => `${oneOf("orders", "payroll", "stock")}-${index}`);

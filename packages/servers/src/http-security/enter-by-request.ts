@@ -20,7 +20,7 @@ export async function enterByRequest(
   credentials: Credentials | undefined = basicCredentials(headers.authorization ?? ""),
 ): Promise<VisitByRequest> {
   if (credentials === undefined)
-    throw new HttpError(401, "Sign in with the name and the password of a user of the cluster.");
+    throw new HttpError(401, "Log in with the name and the password of a user of the cluster.");
   const forwardedFor = headers[forwardedForHeader]?.toString();
   const visit = await people.enter({ ...credentials, forwardedFor }, socket.remoteAddress).catch((error: unknown) => {
     throw error instanceof SignInRefused ? new HttpError(statusOfRefusal[error.code], error.message) : error;

@@ -46,7 +46,7 @@ test("login, address and path reach a server with a trusted certificate, and no 
   assert.equal(asked.length, 1);
 });
 
-test("without HTTPS, a password stays on the machine", async (context) => {
+test("a password is not forwarded to another host without HTTPS", async (context) => {
   const { asked, port } = await serve(context, createServer);
   // Another spelling of this machine, which counts as any other.
   const other = `http://[::ffff:127.0.0.1]:${port}`;

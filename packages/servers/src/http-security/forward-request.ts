@@ -1,6 +1,6 @@
 /** Forwards a request to another server of the same kind, with the credentials of its user. */
 import type { IncomingHttpHeaders } from "node:http";
-import { createRealWorld, type HttpResponse, silentLogger, type TlsOptions } from "@samsa/env";
+import { createRealWorld, type HttpResponse, silentLogger, type TlsOptions, messageOf } from "@samsa/env";
 import { forwardedForHeader } from "./forwarded-for-header.ts";
 import { isLoopback } from "./open-listener.ts";
 
@@ -54,10 +54,10 @@ export async function forwardRequest(
 ): Promise<ForwardedAnswer> {
   const target = URL.parse(server + url);
   if (target === null || target.origin !== URL.parse(server)?.origin)
-    throw new NotForwarded(`${server} is no address of a server.`);
+    throw new NotForwarded(`${server} is not a valid server URL.`);
   const isHttps = target.protocol === "https:";
   if (authorization && hidesPasswords && !isHttps && !isLoopback(target.hostname))
-    throw new NotForwarded(`${server} does not encrypt passwords.`);
+    throw new NotForwarded(`${server} does not use HTTPS, so passwords are not forwarded to it.`);
   try {
     const response = await createRealWorld({ logger: silentLogger }).http.request({
       ...{ method, url: target, body, responseBytesMax },
@@ -74,7 +74,7 @@ export async function forwardRequest(
     });
     return { ...response, body: response.body.toString() };
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
-    throw new NotForwarded(`${server} does not answer: ${reason}`);
+    const reason = messageOf(error);
+    throw new NotForwarded(`${server} does not respond: ${reason}`);
   }
 }

@@ -29,26 +29,26 @@ function configOf(protocols: Readonly<Record<string, string>>, settings: Readonl
 const forPeople = (...node: Parameters<typeof configOf>) => listenerForPeople(configOf(...node), "127.0.0.1");
 const forPages = (...node: Parameters<typeof configOf>) => listenerForPages(configOf(...node), "127.0.0.1");
 
-test("people log in at a listener of their own before that of the nodes", () => {
+test("a client listener is preferred to the inter-broker listener for user logins", () => {
   const own = { name: "CLIENTS", wantsLogin: true, isEncrypted: false, withCertificate: "NODES" };
   assert.deepEqual(forPeople({ NODES: "SSL", CLIENTS: "SASL_PLAINTEXT" }), own);
   assert.equal(forPeople({ NODES: "SASL_SSL", CLIENTS: "SASL_SSL" })?.name, "CLIENTS");
   assert.equal(forPeople({ NODES: "SASL_SSL", CLIENTS: "SSL" })?.name, "NODES");
 });
 
-test("where nobody has to log in, the nodes' own is for all", () => {
+test("without authentication, the inter-broker listener is used for all users", () => {
   const open = { name: "NODES", wantsLogin: false, isEncrypted: false, withCertificate: undefined };
   assert.deepEqual(forPeople({ NODES: "PLAINTEXT" }), open);
   assert.equal(forPeople({ NODES: "SSL" })?.wantsLogin, false);
 });
 
-test("certificates and tokens are nothing that people can type", () => {
+test("listeners that need certificates or tokens are not used for password logins", () => {
   assert.equal(forPeople({ NODES: "SSL" }, { "ssl.client.auth": "required" }), undefined);
   assert.equal(forPeople({ NODES: "SASL_SSL" }, { "listener.name.nodes.ssl.client.auth": "required" }), undefined);
   assert.equal(forPeople({ NODES: "SASL_SSL" }, { "ssl.client.auth": "required" })?.name, "NODES");
 });
 
-test("web pages can log in by token, and have no certificate either", () => {
+test("browser clients can use a token listener, but not one that requires a client certificate", () => {
   const tokens = {
     "listener.name.clients.sasl.enabled.mechanisms": "OAUTHBEARER",
     "listener.name.clients.oauthbearer.sasl.server.callback.handler.class":

@@ -24,7 +24,7 @@ function setUp() {
   return { cluster, pass, people: new People({ clock, logIn }) };
 }
 
-test("who is inside enters again without another login, and with another password only by one", async () => {
+test("a logged-in user's connection is reused, and a different password requires a new login", async () => {
   const { people, cluster } = setUp();
   const [first, second] = await Promise.all([people.enter(anna), people.enter(anna)]);
   assert.equal(first.person, second.person);
@@ -32,7 +32,7 @@ test("who is inside enters again without another login, and with another passwor
   await assert.rejects(people.enter({ ...anna, password: "guess" }), { code: "WRONG_LOGIN" });
 });
 
-test("a visit ends at most a minute after the login holds no more", async () => {
+test("a session ends at most a minute after its credentials become invalid", async () => {
   const { people, cluster, pass } = setUp();
   const { person } = await people.enter(anna);
   cluster.isThere = false;
@@ -47,7 +47,7 @@ test("a visit ends at most a minute after the login holds no more", async () => 
   await assert.rejects(people.enter(anna), { code: "WRONG_LOGIN" });
 });
 
-test("the client of a person stays for some minutes after the last visit", async () => {
+test("a user's Kafka client is kept for some minutes after the last session", async () => {
   const { people, cluster, pass } = setUp();
   const visit = await people.enter(anna);
   visit[Symbol.dispose]();
@@ -60,7 +60,7 @@ test("the client of a person stays for some minutes after the last visit", async
   assert.equal(cluster.logins, before + 1);
 });
 
-test("ten wrong passwords for a name may come from an address in a minute, however many at once", async () => {
+test("failed logins are limited to ten per minute for each user and address, even if concurrent", async () => {
   const { people, cluster, pass } = setUp();
   const guesses = Array.from({ length: 50 }, (_, at) => people.enter({ name: "anna", password: `${at}` }, "10.0.0.1"));
   const codes = (await Promise.allSettled(guesses)).map((each) => each.status === "rejected" && each.reason.code);
@@ -73,7 +73,7 @@ test("ten wrong passwords for a name may come from an address in a minute, howev
   await people.enter({ ...anna }, "10.0.0.1");
 });
 
-test("one who tries an old password again and again keeps out nobody else, and none of the same name", async () => {
+test("repeated logins with an old password lock out neither other users nor the same user elsewhere", async () => {
   const { people, cluster } = setUp();
   cluster.passwords.set("ben", "secret");
   for (let at = 0; at < 30; at++)
@@ -82,7 +82,7 @@ test("one who tries an old password again and again keeps out nobody else, and n
   await people.enter(anna, "10.0.0.1");
 });
 
-test("right passwords and a cluster that is away are no wrong tries", async () => {
+test("successful logins and cluster outages do not count as failed logins", async () => {
   const { people, cluster } = setUp();
   for (let name = 0; name < 30; name++) {
     cluster.passwords.set(`${name}`, "secret");

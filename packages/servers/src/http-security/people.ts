@@ -72,7 +72,7 @@ export class People {
   async #logIn(key: string, credentials: Credentials): Promise<PersonInside> {
     const { clock, logIn } = this.#options;
     if (this.#people.size >= peopleMax)
-      throw new SignInRefused("TOO_MANY_PEOPLE", "Too many users are signed in. Try again later.");
+      throw new SignInRefused("TOO_MANY_PEOPLE", "Too many users are logged in. Try again later.");
     const place = JSON.stringify([credentials.address, credentials.name]);
     if (!this.#failures.mayTry(place, key))
       throw new SignInRefused("TOO_MANY_TRIES", "Too many wrong passwords. Try again in a minute.");

@@ -129,7 +129,7 @@ export class NodeServer {
     while (port > 0 && !(await isFree(host, port))) {
       if (clock.monotonicMs() > endMs)
         throw Object.assign(new Error("The port is in use."), { syscall: "listen", code: "EADDRINUSE" });
-      await new Promise<void>((resolve) => clock.setTimer(portWait.pollMs, resolve));
+      await sleep(clock, portWait.pollMs);
     }
   }
 

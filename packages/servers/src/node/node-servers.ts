@@ -3,6 +3,7 @@
  *
  * Invariant: when `start` resolves, each required server accepts requests.
  */
+import { sleep } from "@samsa/env";
 import type { Node } from "@samsa/broker";
 import type { ServerDescription } from "@samsa/client/connections";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
@@ -114,7 +115,7 @@ export class NodeServers {
       clientMetrics: () => node.clientMetrics(),
       reasonsAgainstReadiness: () => {
         const reasons = node.reasonsAgainstReadiness();
-        return reasons.length > 0 || this.#isReady ? reasons : ["The servers beside the node are starting."];
+        return reasons.length > 0 || this.#isReady ? reasons : ["The node's servers are starting."];
       },
     };
   }
@@ -125,7 +126,7 @@ export class NodeServers {
     const brokers = () => [...(node.inspect()?.image.cluster.aliveBrokers() ?? [])].length;
     while (brokers() < config.number("default.replication.factor") && world.clock.monotonicMs() < endMs) {
       if (this.#isStopping) return;
-      await new Promise<void>((resolve) => world.clock.setTimer(otherBrokers.pollMs, resolve));
+      await sleep(world.clock, otherBrokers.pollMs);
     }
   }
 

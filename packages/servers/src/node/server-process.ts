@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
-import type { Logger, World } from "@samsa/env";
+import { type Logger, type World, messageOf } from "@samsa/env";
 import type { ServerDefinition } from "../definition/define-server.ts";
 import type { FailureMessage, FromServer, SetupMessage } from "../definition/messages.ts";
 import type { CertificateOfNode } from "../http-security/certificate-of-node.ts";
@@ -122,7 +122,7 @@ export class ServerProcess {
 }
 
 function failureOf(error: unknown): FailureMessage {
-  const message = Error.isError(error) ? error.message : String(error);
+  const message = messageOf(error);
   return { kind: "failed", message, portError: undefined, isOfCluster: false };
 }
 

@@ -16,7 +16,7 @@ function linesOf(options: Partial<LogOptions>): { lines: string[]; logger: Retur
   return { lines, logger };
 }
 
-test("for eyes: time, level, name, sentence, fields; a stack comes last", () => {
+test("text log lines have time, level, logger, message and fields, with the stack trace last", () => {
   const { lines, logger } = linesOf({});
   logger.child("kafka.log").warn("Slow disk", { directory: "/a b", tookMs: 3, nothing: undefined });
   const error = new Error("broken", { cause: new Error("root") });
@@ -29,7 +29,7 @@ test("for eyes: time, level, name, sentence, fields; a stack comes last", () => 
   );
 });
 
-test("for machines: one object a line, with errors and 64-bit values in it", () => {
+test("JSON log lines are one object per line, including errors and 64-bit values", () => {
   const { lines, logger } = linesOf({ format: "json" });
   logger.info("Loaded", { offset: 2n ** 60n, error: new Error("x") });
   const line = JSON.parse(lines[0] ?? "") as Record<string, unknown>;
@@ -41,7 +41,7 @@ test("for machines: one object a line, with errors and 64-bit values in it", () 
   assert.equal(lines[0]?.indexOf("\n"), (lines[0]?.length ?? 0) - 1);
 });
 
-test("lines below the level are not written", () => {
+test("lines below the log level are not written", () => {
   const { lines, logger } = linesOf({ level: "warn" });
   logger.debug("d");
   logger.info("i");
@@ -50,7 +50,7 @@ test("lines below the level are not written", () => {
   assert.equal(lines.length, 1);
 });
 
-test("one logger may have a level of its own", () => {
+test("a logger can have its own level", () => {
   const { lines, logger } = linesOf({ level: "warn" });
   const other = logger.withLevel("audit", "debug");
   const audit = other.child("a").child("audit");
@@ -60,7 +60,7 @@ test("one logger may have a level of its own", () => {
   assert.deepEqual([lines.length, audit.writesDebug, other.writesDebug], [1, true, false]);
 });
 
-test("levels change while the process runs, also those of loggers that are there", () => {
+test("log levels can change at runtime, also for existing loggers", () => {
   const { lines, logger } = linesOf({ level: "warn" });
   const [one, other] = [logger.child("one"), logger.child("other")];
   const countDebugLines = () => {

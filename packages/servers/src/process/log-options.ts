@@ -10,7 +10,7 @@ export interface LogOptions {
 export function addLogOptions(command: Command): void {
   command
     .addOption(
-      new Option("--log-format <format>", "the log format: pretty for people, json for machines")
+      new Option("--log-format <format>", "the log format: pretty for humans, json for machines")
         .choices(logFormats)
         .default("pretty"),
     )

@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { test } from "node:test";
 
-test("a process tells one that is gone that it is ready, and goes on", async () => {
+test("sendReady does not fail if the parent process has exited", async () => {
   // Reading standard input to its end blocks the child, so that it cannot notice the closed channel before it sends.
   const program = `
     import { readFileSync } from "node:fs";

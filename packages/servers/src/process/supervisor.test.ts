@@ -61,7 +61,7 @@ function supervise() {
   return { settle, supervisor, started, startedMs, told, run };
 }
 
-test("a node that dies is started again after 1, 2 and 4 s, and only it; all are told of as ready once", async () => {
+test("only a crashed node is restarted, after 1, 2 and 4 s, and readiness is reported once", async () => {
   const { settle, supervisor, started, startedMs, told, run } = supervise();
   for (const node of started) node.serve();
   await settle();
@@ -83,7 +83,7 @@ test("a node that dies is started again after 1, 2 and 4 s, and only it; all are
   assert.equal(await run, true);
 });
 
-test("a node that cannot start ends the others, as the same would come of it again", async () => {
+test("a node that fails to start stops the other nodes and is not retried", async () => {
   const { settle, started, run } = supervise();
   started[0]?.serve();
   await settle();
@@ -92,7 +92,7 @@ test("a node that cannot start ends the others, as the same would come of it aga
   assert.equal(started.length, 2);
 });
 
-test("a stop ends a pause as well, and nothing is started after it", async () => {
+test("stopping the supervisor cancels a pending restart", async () => {
   const { settle, supervisor, started, run } = supervise();
   for (const node of started) node.serve();
   await settle();

@@ -3,7 +3,7 @@
 import { KafkaError, type KafkaOptions } from "@samsa/client";
 import { firstFailure, isUserFacingError, StartError } from "@samsa/commands/calling";
 import { saslOptionsOf } from "@samsa/commands/logins";
-import { createRealWorld, type Logger } from "@samsa/env";
+import { createRealWorld, type Logger, messageOf } from "@samsa/env";
 import { addressKeys } from "../definition/define-server.ts";
 import type { FailureMessage, FromServer, ListeningMessage, SetupMessage } from "../definition/messages.ts";
 import { certificateFromNode } from "../http-security/certificate-of-node.ts";
@@ -110,7 +110,7 @@ function setupOf(
 function failureOf(error: unknown): FailureMessage {
   return {
     kind: "failed",
-    message: Error.isError(error) ? error.message : String(error),
+    message: messageOf(error),
     portError: error instanceof PortError ? error.code : undefined,
     isOfCluster: isOfCluster(error),
   };

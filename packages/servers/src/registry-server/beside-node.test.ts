@@ -37,7 +37,7 @@ async function ask(address: string | undefined, path: string, login: string, bod
   return (await fetch(`${address}${path}`, request)).text();
 }
 
-test("a node has a registry and a Connect worker beside it, which its SQL server and its console use", async (context) => {
+test("a node runs a schema registry and a Connect worker, which its SQL server and console use", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-registry-"));
   context.after(() => rmSync(directory, { recursive: true }));
   // Chosen in advance, because the SQL server needs the port before the registry listens.

@@ -16,7 +16,7 @@ export function failureOf(error: unknown): FailedAnswer {
   if (error instanceof RegistryError)
     return { status: error.statusCode, failure: { error_code: error.errorCode, message: error.message } };
   if (KafkaError.is(error))
-    return { status: 500, failure: { error_code: 50001, message: `The cluster does not answer: ${error.message}` } };
+    return { status: 500, failure: { error_code: 50001, message: `The cluster does not respond: ${error.message}` } };
   // Errors of fastify have their own status, and `Error.isError` does not recognize them.
   const { message = String(error), statusCode = 500 } = (error ?? {}) as Partial<
     Error & { readonly statusCode: number }

@@ -31,7 +31,7 @@ export async function forward(
   const options = { ...how, hidesPasswords: how.tls !== undefined, contentType: registryJson, forwardedHeader };
   const answer = await forwardRequest(request, body, urlOf(primary), options, user).catch((error: unknown) => {
     if (!(error instanceof NotForwarded)) throw error;
-    throw new RegistryError(50003, `Another registry carries out changes: ${error.message}`);
+    throw new RegistryError(50003, `The request could not be forwarded to the leader registry: ${error.message}`);
   });
   const offset = Number(answer.headers[offsetHeader]);
   return { status: answer.status, body: answer.body, offset: Number.isSafeInteger(offset) ? offset : undefined };

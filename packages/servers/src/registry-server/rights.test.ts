@@ -15,7 +15,7 @@ import { signInAt } from "./sign-in.ts";
 
 const users = { server: "1", anna: "2", ben: "3" };
 
-test("the cluster's permissions decide about schemas, at each of its registries", async (context) => {
+test("the cluster's ACLs control access to schemas on every registry", async (context) => {
   await using node = await startNode({
     users,
     topics: { orders: 1, secrets: 1 },

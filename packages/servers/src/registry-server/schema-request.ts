@@ -25,7 +25,7 @@ function schemaRequest(body: JsonObject): SchemaRequest {
   const { schema, schemaType: type = "AVRO", references, metadata, ruleSet, id, version } = body;
   const schemaType = types.find((each) => each === (type ?? "AVRO"));
   if (schemaType === undefined) throw new RegistryError(422, `Invalid schemaType ${String(type)}`);
-  if (typeof schema !== "string") throw new RegistryError(42201, 'The body needs the field "schema" with a text.');
+  if (typeof schema !== "string") throw new RegistryError(42201, "The body needs the string field \"schema\".");
   return {
     schemaType,
     schema,

@@ -53,7 +53,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     { primary }: NotPrimaryError,
   ): Promise<Buffer> => {
     if (request.headers[forwardedHeader] !== undefined)
-      throw new RegistryError(50003, "Registries disagree about who carries out changes. Try again in a few seconds.");
+      throw new RegistryError(50003, "The registries disagree about their leader. Try again in a few seconds.");
     const tls = certificate && (() => certificate.clientTls);
     const how = { tls, answerMsMax: limits.forwardedMsMax };
     const { status, body, offset } = await forward(request, textOf(request), primary, how, sessionOf(request));
@@ -91,7 +91,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
-    throw new RegistryError(400, `The body is no JSON: ${reason}`);
+    const reason = messageOf(error);
+    throw new RegistryError(400, `The body is not valid JSON: ${reason}`);
   }
 }

@@ -51,7 +51,7 @@ async function register({ address }: Served, subject: string): Promise<number | 
   }
 }
 
-test("one of two registries is frozen, the other killed, and each schema has one id of its own", async (context) => {
+test("schema ids stay unique when one of two registries is frozen and the other is killed", async (context) => {
   await using node = await startNode({ properties: { "group.min.session.timeout.ms": "100" } });
   const directory = mkdtempSync(join(tmpdir(), "samsa-registry-"));
   context.after(() => rmSync(directory, { recursive: true }));

@@ -1,4 +1,5 @@
 /** The life of every server, beside a node or alone: open, listen, report, and stop after a signal. */
+import { sleep } from "@samsa/env";
 import { StartError } from "@samsa/commands/calling";
 import { addressKeys, type ServerDefinition } from "../definition/define-server.ts";
 import type { FromServer } from "../definition/messages.ts";
@@ -91,7 +92,7 @@ async function listen(
       return;
     }
     if (port !== "EADDRINUSE" || world.clock.monotonicMs() >= endMs) throw new PortError(definition, setup, port);
-    await new Promise<void>((resolve) => world.clock.setTimer(portRetry.pauseMs, resolve));
+    await sleep(world.clock, portRetry.pauseMs);
   }
 }
 

@@ -52,7 +52,7 @@ export function tablesCatalogOf(place: string, settings: ReadonlyMap<string, str
 
 function addressIn(key: string, text: string): URL {
   const url = URL.parse(text);
-  if (url === null || !/^https?:$/.test(url.protocol)) throw new StartError(`${key}=${text} is no valid URL.`);
+  if (url === null || !/^https?:$/.test(url.protocol)) throw new StartError(`${key}=${text} is not a valid URL.`);
   if (url.username === "" && url.password === "") return url;
   // Everybody on the machine can read command lines.
   throw new StartError(

@@ -17,7 +17,7 @@ async function answerOf(endpoint: string): Promise<string[]> {
   return lines;
 }
 
-test("the lines of the answer come one by one, and who is away is an error", async () => {
+test("the SQL client streams response lines one by one, and an unreachable server is an error", async () => {
   const server = createServer(async (request, response) => {
     assert.deepEqual([request.method, request.url], ["POST", "/query-stream"]);
     assert.equal(request.headers[forwardedForHeader], "there");

@@ -61,7 +61,7 @@ async function withServer(
   await assert.rejects(fetch(`${server}/info`));
 }
 
-test("a node has a SQL server beside it, and both end cleanly", async (context) => {
+test("a node runs a SQL server, and both shut down cleanly", async (context) => {
   const listeners = "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0";
   await withServer(context, [listeners, ...settings], async (server) => {
     const columns = "(id VARCHAR KEY, cents BIGINT)";
@@ -72,7 +72,7 @@ test("a node has a SQL server beside it, and both end cleanly", async (context) 
   });
 });
 
-test("where users log in at the node, they sign in at its SQL server, and have the permissions of where they are", async (context) => {
+test("on a node with SASL, the SQL server requires a login and applies the ACLs of the client's address", async (context) => {
   const users = { anna: "secret", ben: "other" };
   const secured = settingsForUsers(users, { port: 0, isEncrypted: false }).map((each) => each.join("="));
   const permissions = [

@@ -100,7 +100,7 @@ test("a connector is created, shown, described and dropped", async () => {
   assert.equal((await run("DROP CONNECTOR IF EXISTS `orders-in`;"))["@type"], "warning_entity");
 });
 
-test("a refused configuration has the worker's reasons", async () => {
+test("a rejected connector configuration is reported with the worker's errors", async () => {
   const create = `CREATE SINK CONNECTOR calls WITH ("connector.class"='http', topics='orders', url='nowhere');`;
   await assert.rejects(run(create), /url.*not a URL that begins with http/s);
   assert.deepEqual(opened.worker.names, []);

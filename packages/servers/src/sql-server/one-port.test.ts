@@ -17,7 +17,7 @@ async function startQuery(session: ClientHttp2Session, statement = sql) {
   return { request, status: headers[":status"] };
 }
 
-test("each row is a chunk of its own, also where many lie ready", async () => {
+test("each row is sent as its own HTTP chunk, even if many are buffered", async () => {
   await using server = await startServer();
   await server.engine.execute(createOrders);
   const orders = await server.engine.inserter("orders");
@@ -31,7 +31,7 @@ test("each row is a chunk of its own, also where many lie ready", async () => {
   session.destroy();
 });
 
-test("acknowledgements are whole, also those that wait when the last one is written", async () => {
+test("insert acknowledgements are sent complete, including those still buffered at the end", async () => {
   await using server = await startServer();
   await server.engine.execute(createOrders);
   const session = connectHttp2(server.address);
@@ -49,7 +49,7 @@ test("acknowledgements are whole, also those that wait when the last one is writ
   session.destroy();
 });
 
-test("a connection has only so many queries, and a client that gives one up may have another", async () => {
+test("queries per connection are limited, and cancelling one frees its slot", async () => {
   await using server = await startServer({ runningPerConnectionMax: 2 });
   await server.engine.execute(createOrders);
   const session = connectHttp2(server.address);
@@ -63,7 +63,7 @@ test("a connection has only so many queries, and a client that gives one up may 
   await server.engine.untilNoneRuns();
 });
 
-test("a server that stops tells its clients, and waits for nobody else", async () => {
+test("a stopping SQL server notifies its clients and does not wait for idle connections", async () => {
   const server = await startServer();
   await server.engine.execute(createOrders);
   const session = connectHttp2(server.address);
@@ -77,7 +77,7 @@ test("a server that stops tells its clients, and waits for nobody else", async (
   assert.equal(server.engine.running.size, 0);
 });
 
-test("the first bytes may come one by one, or not at all", async () => {
+test("protocol detection handles first bytes that arrive one by one or never", async () => {
   await using server = await startServer({ firstBytesMs: 20 });
   const { hostname, port } = new URL(server.address);
   const slow = connect({ host: hostname, port: Number(port), noDelay: true });

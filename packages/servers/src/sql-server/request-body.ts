@@ -1,4 +1,5 @@
 /** Parses request bodies: JSON objects with statements and session settings. */
+import { messageOf } from "@samsa/env";
 import type { Session } from "@samsa/sql";
 import { RequestRefused } from "./request-refused.ts";
 
@@ -19,7 +20,7 @@ function checkedObject(what: string, text: string, parse: () => unknown): Body {
   try {
     value = parse();
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     throw new RequestRefused(400, text.trim() === "" ? `${what} is empty.` : `${what} is not valid JSON: ${reason}`);
   }
   if (isObject(value)) return value;

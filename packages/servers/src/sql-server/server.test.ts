@@ -5,7 +5,7 @@ import { startServer } from "./testing/served.ts";
 
 const createOrders = "CREATE STREAM orders (id BIGINT, city VARCHAR) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');";
 
-test("statements are carried out, and what has become of them can be asked", async () => {
+test("statements are executed, and their status can be queried", async () => {
   await using server = await startServer();
   const { status, type, body } = await server.post("/ksql", { ksql: createOrders, streamsProperties: {} });
   assert.deepEqual([status, type], [200, "application/vnd.ksql.v1+json"]);
@@ -16,7 +16,7 @@ test("statements are carried out, and what has become of them can be asked", asy
   assert.equal((await server.get("/status/stream/NOBODY/create")).status, 404);
 });
 
-test("a wrong statement is told with its text and with what was done before it", async () => {
+test("the error of a failed statement includes its text and the results of earlier statements", async () => {
   await using server = await startServer();
   const failed = (await server.post("/ksql", { ksql: `${createOrders} DROP STREAM x;` })) as {
     readonly status: number;
@@ -36,7 +36,7 @@ test("a wrong statement is told with its text and with what was done before it",
   assert.equal((body as { readonly error_code: number }).error_code, 40001);
 });
 
-test("what cannot be carried out is refused with its cause, and never as a fault of the server", async () => {
+test("a statement that cannot be executed gets a client error with the cause, never a server error", async () => {
   await using server = await startServer({ bodyBytesMax: 1000, catchUpMs: 1 });
   const refused: readonly (readonly [path: string, body: unknown, code: number, message: RegExp])[] = [
     ["/ksql", { ksql: "SELECT * FROM orders;" }, 40002, /query-stream/],
@@ -68,7 +68,7 @@ test("what cannot be carried out is refused with its cause, and never as a fault
   }
 });
 
-test("the service tells of itself", async () => {
+test("the SQL server reports its info and health", async () => {
   await using server = await startServer();
   const info = { version: "0.29.0", kafkaClusterId: "a-cluster", ksqlServiceId: "default_", serverStatus: "RUNNING" };
   assert.deepEqual((await server.get("/info")).body, { KsqlServerInfo: info });
@@ -84,7 +84,7 @@ test("the service tells of itself", async () => {
   assert.deepEqual([status, body], [503, { isHealthy: false, details }]);
 });
 
-test("a web page may not post, and a client says in which form it wants its answer", async () => {
+test("cross-origin POST requests are rejected, and the Accept header selects the response format", async () => {
   await using server = await startServer();
   const show = { ksql: "SHOW TOPICS;" };
   for (const origin of ["http://example.org", "null", server.address])

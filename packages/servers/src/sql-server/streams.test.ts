@@ -15,7 +15,7 @@ async function startWithOrders(limits: Parameters<typeof startServer>[0] = {}) {
   return { server, orders, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
 }
 
-test("a query answers as one array, or line by line", async () => {
+test("a query responds with one JSON array or with delimited lines", async () => {
   await using started = await startWithOrders();
   const { server, orders } = started;
   await orders.insert({ id: 9007199254740993n, city: "Oslo" });
@@ -35,7 +35,7 @@ test("a query answers as one array, or line by line", async () => {
   );
 });
 
-test("a table's rows come with its key, and deleted ones where there is a mark for them", async () => {
+test("a table's rows include the key, and deleted rows are sent in formats that have tombstones", async () => {
   await using server = await startServer();
   const { engine } = server;
   await engine.execute("CREATE TABLE t (id INT PRIMARY KEY, v INT) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');");
@@ -72,7 +72,7 @@ test("errors in rows are described on request, in each format", async () => {
   assert.deepEqual(JSON.parse(array)[1], { warning: "2 errors" });
 });
 
-test("only a LIMIT that was reached is called so", async () => {
+test("the \"limit reached\" message is sent only if the LIMIT was reached", async () => {
   await using started = await startWithOrders();
   const { server, orders } = started;
   await orders.insert({ id: 1, city: "Oslo" });
@@ -82,7 +82,7 @@ test("only a LIMIT that was reached is called so", async () => {
   assert.match(await ended("SELECT * FROM orders WHERE city <> 'no limit';"), /"Query Completed"/);
 });
 
-test("PRINT gives lines, and nothing else", async () => {
+test("PRINT responds only with text lines", async () => {
   await using started = await startWithOrders();
   const { server, orders } = started;
   await orders.insert({ id: 1, city: "Oslo" });
@@ -96,7 +96,7 @@ test("PRINT gives lines, and nothing else", async () => {
   assert.equal(server.engine.running.size, 0);
 });
 
-test("a push query goes on until somebody closes it, or until its client leaves", async () => {
+test("a push query runs until it is closed or its client disconnects", async () => {
   await using started = await startWithOrders();
   const { server, orders } = started;
   const sql = "SELECT * FROM orders EMIT CHANGES;";
@@ -121,7 +121,7 @@ test("a push query goes on until somebody closes it, or until its client leaves"
   await server.engine.untilNoneRuns();
 });
 
-test("a client that does not read slows its query down, and loses it in the end", async () => {
+test("a client that does not read applies backpressure to its query, which is eventually closed", async () => {
   await using started = await startWithOrders({ slowClientMs: 50 });
   const { server, orders } = started;
   const city = "x".repeat(100_000);
@@ -138,7 +138,7 @@ test("a client that does not read slows its query down, and loses it in the end"
   socket.destroy();
 });
 
-test("rows are stored and acknowledged in their order, and a wrong one says what is wrong", async () => {
+test("inserted rows are stored and acknowledged in order, and an invalid row gets an error", async () => {
   await using started = await startWithOrders({ insertsInFlightMax: 2 });
   const { server } = started;
   const rows = [
@@ -170,7 +170,7 @@ test("rows are stored and acknowledged in their order, and a wrong one says what
   ]);
 });
 
-test("a line that is too long ends the inserts, and the client is told", async () => {
+test("an oversized line ends the insert stream with an error", async () => {
   await using started = await startWithOrders({ bodyBytesMax: 100 });
   const { server } = started;
   const text = await server.text("/inserts-stream", `{"target":"orders"}\n{"id":1}\n${"x".repeat(200_000)}`);
@@ -179,7 +179,7 @@ test("a line that is too long ends the inserts, and the client is told", async (
   assert.equal((JSON.parse(second) as { readonly error_code: number }).error_code, 41300);
 });
 
-test("a server and a connection have only so many queries at a time", async () => {
+test("concurrent queries are limited per server and per connection", async () => {
   await using started = await startWithOrders({ runningMax: 1 });
   const { server } = started;
   const sql = "SELECT * FROM orders EMIT CHANGES;";

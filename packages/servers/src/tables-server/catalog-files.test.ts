@@ -9,7 +9,7 @@ import { openCatalogFiles } from "./catalog-files.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 
-test("the store gets the keys that the catalog gave last, or else those of the user", async (context) => {
+test("the object store uses the catalog's latest vended credentials, or else the user's", async (context) => {
   const seen: IncomingMessage[] = [];
   const server = createServer((request, response) => {
     seen.push(request);
@@ -42,13 +42,13 @@ test("the store gets the keys that the catalog gave last, or else those of the u
   ]);
 });
 
-test("a catalog on another machine chooses no folder on this one", () => {
+test("a remote catalog cannot select a local directory", () => {
   const open = (location: string) => () => openCatalogFiles(location, () => ({}), { world, isLocal: false });
   assert.throws(open("file:///etc"), /keeps the table in file:\/\/\/etc\. Only s3:/);
   assert.throws(open("gs://lake/orders"), /Only s3:/);
 });
 
-test("settings of the catalog are checked at the start", () => {
+test("catalog settings are validated at startup", () => {
   const settingsOf = (place: string, more: Record<string, string> = {}) =>
     tablesCatalogOf(place, new Map(Object.entries(more)));
   const catalog = "samsa.tables.catalog";

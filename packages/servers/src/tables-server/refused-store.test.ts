@@ -33,7 +33,7 @@ async function complaintOf(answer: (response: ServerResponse) => void): Promise<
   }
 }
 
-test("a refusal names the setting, then what the store says", async () => {
+test("an object store error names the setting, followed by the store's message", async () => {
   const refusals = [
     [
       "NoSuchBucket",
@@ -52,14 +52,14 @@ test("a refusal names the setting, then what the store says", async () => {
   }
 });
 
-test("a server that ignores If-None-Match is refused", async () => {
+test("an S3 server that ignores If-None-Match is rejected", async () => {
   assert.match(
     await complaintOf((response) => response.writeHead(200).end()),
     /^s3:\/\/lake replaces existing objects/,
   );
 });
 
-test("a place is a folder or a bucket", () => {
+test("the tables location is a directory or a bucket", () => {
   assert.throws(() => tablesPlaceOf("gs://lake"), /only folders and s3:/);
   assert.throws(() => tablesPlaceOf("s3://"), /only folders and s3:/);
 });

@@ -85,6 +85,6 @@ function decoded(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
-    throw new HttpError(400, `${part} is no valid part of a path.`);
+    throw new HttpError(400, `${part} is not a valid path segment.`);
   }
 }

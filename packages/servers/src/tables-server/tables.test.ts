@@ -118,7 +118,7 @@ test("an engine that loads a table gets every acknowledged record, also those of
     assert.equal((await ask("GET", `${orders}x`)).body.error.type, "NoSuchTableException");
   }));
 
-test("other engines change tables, but not which records they have", () =>
+test("other query engines can modify a table, but not its set of records", () =>
   withTables(async ({ kafka, add, ask }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
@@ -168,7 +168,7 @@ test("a table that belongs to another topic is refused until it is replaced", ()
     assert.equal(metadata.snapshots[0].summary["total-records"], "1");
   }));
 
-test("a column of whole numbers has fractions as soon as a record has one", () =>
+test("an integer column is widened as soon as a record has a fractional value", () =>
   withTables(async ({ kafka, add, ask, rows }) => {
     await add("orders");
     const producer = kafka.producer();
@@ -190,7 +190,7 @@ test("a column of whole numbers has fractions as soon as a record has one", () =
     assert.equal(found[2]?.kafka_unfit, '{"id":0.5}');
   }));
 
-test("a table can have only the latest row of each key, and a null value deletes it", () =>
+test("a table can keep only the latest row of each key, and a tombstone deletes the row", () =>
   withTables(async ({ kafka, add, ask, rows }) => {
     await add("orders", "orders", true);
     const producer = kafka.producer();
@@ -217,7 +217,7 @@ test("a table can have only the latest row of each key, and a null value deletes
     assert.deepEqual(await latest(), ["b 0.5"]);
   }));
 
-test("while the store is away, the table falls behind and says by how much", () =>
+test("while the object store is down, the table falls behind and reports its lag", () =>
   withTables(async ({ kafka, store, add, ask }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
@@ -233,7 +233,7 @@ test("while the store is away, the table falls behind and says by how much", () 
     assert.deepEqual([(await state()).rows, (await state()).problem], [4, null]);
   }));
 
-test("pages of other sites are refused", () =>
+test("the catalog rejects cross-origin requests", () =>
   withTables(async ({ ask }) => {
     assert.equal((await ask("GET", "/samsa/tables", undefined, { host: "evil.example" })).status, 403);
     assert.equal((await ask("POST", orders, {}, { origin: "https://evil.example" })).status, 403);
@@ -313,7 +313,7 @@ test("the catalog's routes and parameters have the statuses and error types of t
     }
   }));
 
-test("a table counts the records that were deleted before they were rows", () =>
+test("a table counts the records that were deleted before they were written to it", () =>
   withTables(async ({ kafka, store, add, ask }) => {
     await add("orders");
     await ask("GET", orders);

@@ -17,7 +17,7 @@ async function ask(address: string, headers: Readonly<Record<string, string>> = 
   };
 }
 
-test("the console's port tells how the node is, and the page's process is not needed for it", async () => {
+test("the console port serves health and metrics without starting the console process", async () => {
   await using node = await startNode({ consolePort: 0, topics: { orders: 2 } });
   const address = node.consoleAddress ?? assert.fail("it has a page");
   assert.equal(node.metricsAddress, `${address}/metrics`);
@@ -32,7 +32,7 @@ test("the console's port tells how the node is, and the page's process is not ne
   assert.equal((await ask(`${address}/healthz`, { host: "foreign.example" })).status, 403);
 });
 
-test("whoever has the page's connection is sent back to the node for the metrics", async () => {
+test("a metrics request on a connection of the console process is redirected to the node", async () => {
   await using node = await startNode({ consolePort: 0 });
   const { hostname, port } = new URL(node.consoleAddress ?? "");
   const connection = connect(Number(port), hostname);
@@ -45,7 +45,7 @@ test("whoever has the page's connection is sent back to the node for the metrics
   assert.equal((await fetch(node.metricsAddress ?? "")).status, 200);
 });
 
-test("a port of its own tells the same without a page, and nothing else", async () => {
+test("the dedicated metrics port serves health and metrics, and nothing else", async () => {
   await using node = await startNode({ metricsPort: 0 });
   assert.equal(node.consoleAddress, undefined);
   const address = node.metricsAddress ?? assert.fail("it has metrics");
@@ -53,7 +53,7 @@ test("a port of its own tells the same without a page, and nothing else", async 
   assert.equal((await ask(new URL("/", address).href)).status, 404);
 });
 
-test("on a node with logins the metrics want the token, and whether it is alive everybody may know", async () => {
+test("on a node with authentication, metrics require the token and the liveness check does not", async () => {
   const users = { shop: "secret" };
   const properties = { "samsa.metrics.token": "a-token" };
   await using node = await startNode({ metricsPort: 0, users, properties });

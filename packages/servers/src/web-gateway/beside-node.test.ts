@@ -18,7 +18,7 @@ import { WebSocket } from "ws";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
 
-test("a node's port for web pages asks for the logins of its clients, and its metrics count the pages", async (context) => {
+test("the web gateway requires the cluster's logins, and its metrics count browser clients", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-web-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const overrides = [

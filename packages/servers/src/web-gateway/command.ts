@@ -29,14 +29,14 @@ export function define(command: Command): void {
       "comma-separated origins of the pages that may connect, such as https://shop.example; by default those of this machine",
       listOf,
     )
-    .option("--behind-proxy", "a proxy in front does TLS, and forwards pages from other machines")
+    .option("--behind-proxy", "a proxy in front terminates TLS, and forwards browser clients from other machines")
     .option(
       "--https-config <file>",
       "let pages connect with wss://: a file with ssl.keystore.* settings, like server.properties",
       (path) => resolveFromCallerDirectory(path),
     )
-    .option("--max-connections <number>", "the most open connections of pages", atLeastOne, connectionsMax)
-    .option("--max-message-bytes <number>", "the largest message of a page", atLeastOne, messageBytesMax)
+    .option("--max-connections <number>", "the maximum number of open browser connections", atLeastOne, connectionsMax)
+    .option("--max-message-bytes <number>", "the maximum size of a browser client's message", atLeastOne, messageBytesMax)
     .option("--metrics <[host:]port>", "serve /metrics for Prometheus here; on 127.0.0.1 without a host");
   addLogOptions(command);
   addClusterOptions(command);

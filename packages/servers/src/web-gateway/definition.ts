@@ -47,12 +47,12 @@ export const webServer = defineServer<WebSettings>({
     {
       key: proxyKey,
       defaultValue: false,
-      description: "Whether a proxy in front does TLS and forwards pages from other machines.",
+      description: "Whether a proxy in front terminates TLS and forwards browser clients from other machines.",
     },
     {
       key: connectionsKey,
       defaultValue: usualLimits.connectionsMax,
-      description: "The maximum number of open connections of pages.",
+      description: "The maximum number of open browser connections.",
     },
     {
       key: messageBytesKey,
@@ -71,7 +71,7 @@ export const webServer = defineServer<WebSettings>({
     const listener = listenerForPages(config, host);
     if (listener === undefined)
       throw new StartError(
-        "pages have no certificates, and without logins only pages on this machine may use a node with ACLs. Add a listener with SASL",
+        "browser clients have no certificates, and without logins only those on this machine may use a node with ACLs. Add a listener with SASL",
       );
     const isHttps = listener.withCertificate !== undefined && !isLoopback(host) && !settings.isBehindProxy;
     const remedy = `The node has no certificate. ${proxyKey}=true is for a proxy that does TLS, samsa.web.host=127.0.0.1 restricts the port to this machine`;

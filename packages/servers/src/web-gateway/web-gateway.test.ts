@@ -65,7 +65,7 @@ async function refusalOf(url: string, headers: Readonly<Record<string, string>> 
   return response.statusCode;
 }
 
-test("a page writes and reads records", async (context) => {
+test("a browser client produces and consumes records", async (context) => {
   await using node = await startNode({ topics: { prices: 1 } });
   const { gateway, url } = await openGateway(
     context,
@@ -81,7 +81,7 @@ test("a page writes and reads records", async (context) => {
   assert(gateway.figures.connections > 0);
 });
 
-test("only the pages of this machine may connect, unless others are named", async (context) => {
+test("only local origins may connect, unless others are configured", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers);
   for (const origin of ["http://localhost:5173", "http://127.0.0.1", "https://app.localhost"])
@@ -92,7 +92,7 @@ test("only the pages of this machine may connect, unless others are named", asyn
   assert.equal(gateway.figures.refused.origin, 4);
 });
 
-test("many refusals for the same cause are one line", async (context) => {
+test("repeated rejections with the same cause are logged once", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers);
   await Promise.all(Array.from({ length: 50 }, () => refusalOf(`${url}/kafka`, { origin: "https://a.example" })));
@@ -100,7 +100,7 @@ test("many refusals for the same cause are one line", async (context) => {
   assert.equal(lines.length, 1);
 });
 
-test("a page reaches only the cluster's brokers, by their ids", async (context) => {
+test("a browser client can reach only the cluster's brokers, by broker id", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines } = await openGateway(context, findBrokers);
   (await pageAt(`${url}/kafka/1`)).terminate();
@@ -109,7 +109,7 @@ test("a page reaches only the cluster's brokers, by their ids", async (context) 
   assert.equal(lines[0], "A page asked for broker 2, which is not among the running brokers of the cluster: 1");
 });
 
-test("invalid frames close only their own connection", async (context) => {
+test("an invalid frame closes only its own connection", async (context) => {
   const broker = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, broker.findBrokers, { limits: { messageBytesMax: 1000 } });
   const good = await pageAt(`${url}/kafka`);
@@ -136,7 +136,7 @@ test("invalid frames close only their own connection", async (context) => {
   assert.match(lines.join("\n"), /more than 1000 bytes: samsa\.web\.max\.message\.bytes/);
 });
 
-test("there is a limit for connections", async (context) => {
+test("connections above the limit are rejected", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers, { limits: { connectionsMax: 2 } });
   const pages = [await pageAt(`${url}/kafka`), await pageAt(`${url}/kafka`)];
@@ -148,7 +148,7 @@ test("there is a limit for connections", async (context) => {
   (await pageAt(`${url}/kafka`)).terminate();
 });
 
-test("a page that does not read delays nobody, and little waits for it", async (context) => {
+test("a browser client that does not read delays no other client, and its buffer is bounded", async (context) => {
   const broker = await playedBroker(context);
   const { url } = await openGateway(context, broker.findBrokers);
   const slow = await pageAt(`${url}/kafka`);
@@ -173,7 +173,7 @@ test("a page that does not read delays nobody, and little waits for it", async (
   assert.equal(received, bytes);
 });
 
-test("a page that vanishes is disconnected", async (context) => {
+test("an unresponsive browser client is disconnected", async (context) => {
   const broker = await playedBroker(context);
   const { clock } = createRealWorld({ logger: silentLogger });
   const looks: (() => void)[] = [];
@@ -199,7 +199,7 @@ test("a page that vanishes is disconnected", async (context) => {
   assert.equal(String((await once(behindAwake, "data"))[0]), "still here");
 });
 
-test("while no broker can be reached, pages get an answer", async (context) => {
+test("browser clients get an error response while no broker is reachable", async (context) => {
   const { network } = createSimulation({ seed: 1 }).world("nobody listens");
   const refused = {
     connect(address: { host: string; port: number }, owner: ConnectionOwner) {
@@ -216,7 +216,7 @@ test("while no broker can be reached, pages get an answer", async (context) => {
   assert.equal(await refusalOf(`${silent.url}/kafka/1`), 502);
 });
 
-test("requests that are no WebSockets get an answer", async (context) => {
+test("requests that are not WebSocket upgrades get an HTTP response", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url } = await openGateway(context, findBrokers);
   const http = url.replace("ws:", "http:");
@@ -229,7 +229,7 @@ test("requests that are no WebSockets get an answer", async (context) => {
   assert.match(String((await once(socket, "data"))[0]), /^HTTP\/1\.1 400/);
 });
 
-test("a page behind an undeclared proxy is refused if the cluster has no logins", async (context) => {
+test("a browser client behind an undeclared proxy is rejected if the cluster has no authentication", async (context) => {
   const { url } = await openGateway(context, (await playedBroker(context)).findBrokers);
   for (const name of ["forwarded", "x-forwarded-for", "x-real-ip"])
     assert.equal(await refusalOf(`${url}/kafka`, { [name]: "192.0.2.1" }), 403, name);

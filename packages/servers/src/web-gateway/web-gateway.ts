@@ -6,7 +6,7 @@ import { createServer, type IncomingMessage, type RequestListener, type Server, 
 import { type AddressInfo, isIP, type Socket } from "node:net";
 import { forwardedFor, noUser, type Voucher } from "@samsa/client/connections";
 import { foreignHost } from "@samsa/console/foreign-host";
-import type { Network, TlsOptions, World } from "@samsa/env";
+import { type Network, type TlsOptions, type World, messageOf } from "@samsa/env";
 import { WebSocketServer } from "ws";
 import { allowsOrigin } from "../http-security/allowed-origins.ts";
 import { httpsServer } from "../http-security/https-server.ts";
@@ -99,7 +99,7 @@ export class WebGateway implements AsyncDisposable {
     this.#server.on("drop", () => this.#refusals.add("limit", this.#fullness));
     // After the start errors concern single connections, mostly because there are too many open files.
     this.#server.on("error", (error) => {
-      if (this.#server.listening) this.#refusals.add("limit", `A page could not be accepted: ${error.message}`);
+      if (this.#server.listening) this.#refusals.add("limit", `A browser client could not be accepted: ${error.message}`);
     });
     this.#server.on("upgrade", (request, socket, head) => void this.#take(request, socket as Socket, head));
   }
@@ -165,7 +165,7 @@ export class WebGateway implements AsyncDisposable {
     const { origins, hosts, wantsLogin, isBehindProxy } = this.#options;
     const { origin } = headers;
     if (!pathForm.test(url)) {
-      const line = `A page asked for ${shown(url)}, but the paths for pages are /kafka and /kafka/ID`;
+      const line = `A browser client requested ${shown(url)}, but the valid paths are /kafka and /kafka/ID`;
       return { status: 404, reason: "address", line };
     }
     const host = foreignHost(headers, hosts);
@@ -174,13 +174,13 @@ export class WebGateway implements AsyncDisposable {
       return { status: 403, reason: "origin", line };
     }
     if (!allowsOrigin(origins, origin)) {
-      const line = `A page of ${shown(origin)} was refused: samsa.web.origins (--origins) does not name it`;
+      const line = `A browser client from ${shown(origin)} was refused: samsa.web.origins (--origins) does not name it`;
       return { status: 403, reason: "origin", line };
     }
     const isServed = wantsLogin || isBehindProxy;
     if (!isServed && proxyHeaders.some((name) => headers[name] !== undefined)) {
       const line =
-        "A page from another machine was refused, because the cluster requires no login: samsa.web.behind.proxy=true (samsa gateway --behind-proxy) lets a proxy forward pages";
+        "A browser client from another machine was refused, because the cluster requires no login: samsa.web.behind.proxy=true (samsa gateway --behind-proxy) lets a proxy forward clients";
       return { status: 403, reason: "origin", line };
     }
     if (this.#connections < this.#limits.connectionsMax) return undefined;
@@ -197,21 +197,21 @@ export class WebGateway implements AsyncDisposable {
 
   async #connect(id: number | undefined): Promise<BrokerEnd | Refusal> {
     const { world, brokers, tls } = this.#options;
-    let failure = "the cluster does not answer";
+    let failure = "the cluster does not respond";
     const places = await brokers.placesOf(id);
     if (places.length === 0 && brokers.ids.length > 0) {
-      const line = `A page asked for broker ${id}, which is not among the running brokers of the cluster: ${brokers.ids.join(", ")}`;
+      const line = `A browser client requested broker ${id}, which is not among the running brokers of the cluster: ${brokers.ids.join(", ")}`;
       return { status: 404, reason: "address", line };
     }
     for (const { host, port } of places) {
       try {
         return await BrokerEnd.open(world, { host, port, tls: tls?.() }, this.#limits);
       } catch (error) {
-        failure = `${host}:${port}: ${Error.isError(error) ? error.message : String(error)}`;
+        failure = `${host}:${port}: ${messageOf(error)}`;
         brokers.doubt();
       }
     }
-    return { status: 502, reason: "broker", line: `Pages cannot reach a broker: ${failure}` };
+    return { status: 502, reason: "broker", line: `Browser clients cannot reach a broker: ${failure}` };
   }
 
   #refuse(socket: Socket, { status, reason, line }: Refusal): void {
@@ -225,14 +225,14 @@ export class WebGateway implements AsyncDisposable {
 
   get #fullness(): string {
     const { connectionsMax } = this.#limits;
-    return `Pages are refused, because ${connectionsMax} connections are open: samsa.web.max.connections (samsa gateway --max-connections) allows more`;
+    return `Browser clients are refused, because ${connectionsMax} connections are open: samsa.web.max.connections (samsa gateway --max-connections) allows more`;
   }
 
   #mistake(error: Error): string {
     const isLarge = "code" in error && error.code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH";
     return isLarge
-      ? `A page was disconnected, because it sent a message of more than ${this.#limits.messageBytesMax} bytes: samsa.web.max.message.bytes (samsa gateway --max-message-bytes) allows larger ones`
-      : `A page was disconnected, because it sent an invalid message: ${error.message}`;
+      ? `A browser client was disconnected, because it sent a message of more than ${this.#limits.messageBytesMax} bytes: samsa.web.max.message.bytes (samsa gateway --max-message-bytes) allows larger ones`
+      : `A browser client was disconnected, because it sent an invalid message: ${error.message}`;
   }
 }
 

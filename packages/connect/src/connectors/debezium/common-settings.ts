@@ -22,7 +22,7 @@ export const snapshotMode = {
   values: ["initial", "no_data", "never", "initial_only"],
   importance: "medium",
   group: "Replication",
-  doc: "Whether the rows that are there at the first start are read (initial), not read (no_data), or read alone (initial_only).",
+  doc: "Whether existing rows are read at the first start (initial), skipped (no_data), or read without later changes (initial_only).",
 } as const;
 
 export const columnPropagateSourceType = {
@@ -36,7 +36,7 @@ export const tombstonesOnDelete = {
   type: "boolean",
   default: true,
   group: "Topics",
-  doc: "Whether a record without a value follows each delete, so that compaction removes the key.",
+  doc: "Whether a tombstone follows each delete, so that compaction removes the key.",
 } as const;
 
 export const maxBatchSize = {
@@ -45,7 +45,7 @@ export const maxBatchSize = {
   min: 1,
   max: 100_000,
   group: "Replication",
-  doc: "How many changes are written to Kafka in one transaction at most.",
+  doc: "The maximum number of changes in one Kafka transaction.",
 } as const;
 
 export const skippedOperations = {

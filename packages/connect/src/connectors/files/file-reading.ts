@@ -248,7 +248,7 @@ export class FileReading {
     const isEnded = this.isRotated || this.isMissing;
     const mayEnd = isStill && (isEnded || lastLine !== "wait");
     if (this.#options.isOneOfSeveral && (await file.head(2)).toString("hex") === "1f8b")
-      throw new ConfigurationRefused(`${path} is compressed. Choose a pattern that leaves it out.`);
+      throw new ConfigurationRefused(`${path} is compressed. Choose a pattern that excludes it.`);
     const layout = this.#format === "csv" ? await this.#skipHeader(file, path, mayEnd) : undefined;
     if (this.#format === "csv" && layout === undefined) return;
     for (let chunks = 1; this.position < size && !this.#context.signal.aborted; ) {

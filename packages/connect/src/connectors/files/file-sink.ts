@@ -1,5 +1,5 @@
 /** Topics into files: lines of text, JSON Lines and CSV. Records are appended. */
-import type { File, FileSystem } from "@samsa/env";
+import { type File, type FileSystem, messageOf } from "@samsa/env";
 import { fieldOf, isPlainObject, isUtf8, Misfit, type PlainObject, printJson, textOfPlain } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
 import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.ts";
@@ -23,7 +23,7 @@ export const fileStreamSink: SinkConnector = fileSinkFor("lines");
 function fileSinkFor(usualFormat: "auto" | FileFormat): SinkConnector {
   return sink({
     version: "1",
-    doc: "Topics into a file.",
+    doc: "Writes topics to a file.",
     config: {
       file: { type: "string", importance: "high", doc: "The file, in a folder that --files has named." },
       format: {
@@ -52,7 +52,7 @@ function fileSinkFor(usualFormat: "auto" | FileFormat): SinkConnector {
         await allowedPath(config.file);
         return [];
       } catch (error) {
-        return [{ setting: "file", message: Error.isError(error) ? error.message : String(error) }];
+        return [{ setting: "file", message: messageOf(error) }];
       }
     },
     async open({ config, files, allowedPath }) {

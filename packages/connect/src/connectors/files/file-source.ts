@@ -3,6 +3,7 @@
  *
  * The position is in bytes, as that of Kafka's FileStreamSource, which can take over and be taken over.
  */
+import { messageOf } from "@samsa/env";
 import { type SourceConnector, source } from "../../connector/index.ts";
 import { partsOf } from "../shared-work.ts";
 import { type FileFormat, fileFormats, wrongDelimiter } from "./file-formats.ts";
@@ -21,7 +22,7 @@ export const fileStreamSource: SourceConnector = fileSourceFor("lines");
 function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
   return source({
     version: "1",
-    doc: "Files into topics.",
+    doc: "Reads files into topics.",
     config: {
       file: {
         type: "string",
@@ -72,7 +73,7 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
         min: 1,
         max: 100_000,
         importance: "low",
-        doc: "Records read at once.",
+        doc: "The maximum number of records in a batch.",
       },
     },
     async check({ config, allowedPath }) {
@@ -80,7 +81,7 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
         await allowedPath(config.file);
         return [];
       } catch (error) {
-        return [{ setting: "file", message: Error.isError(error) ? error.message : String(error) }];
+        return [{ setting: "file", message: messageOf(error) }];
       }
     },
     tasks: ({ config }, tasksMax) => (isPattern(config.file) ? partsOf(tasksMax) : [{}]),

@@ -110,7 +110,7 @@ for (const [what, content] of Object.entries(spreadsheets))
     assert.deepEqual([values, refused, keys], [orders, [], ["1", "2"]]);
   });
 
-test("rows and lines that cannot be read are refused alone, with what is wrong", async () => {
+test("unparsable rows and lines are rejected individually, with the reason", async () => {
   save("bad.csv", 'id,name\n1,"a" b\n2,c\n3,d,e\n4,f\n');
   const table = await read({ file: "bad.csv" });
   assert.deepEqual(table.values, [
@@ -124,13 +124,13 @@ test("rows and lines that cannot be read are refused alone, with what is wrong",
   assert.match(lines.refused.join(), /The line is not JSON: .*jq -c/);
 });
 
-test("an old code page is refused with its line, and read if it is named", async () => {
+test("a file in a legacy encoding is rejected with the line number, unless the encoding is configured", async () => {
   save("old.csv", Buffer.from("id,city\n1,Köln\n", "latin1"));
   await assert.rejects(read({ file: "old.csv" }), /not in utf-8: see line 2 .*encoding=windows-1252/);
   assert.deepEqual((await read({ file: "old.csv", encoding: "Windows-1252" })).values, [{ id: "1", city: "Köln" }]);
 });
 
-test("a restarted source reads what was appended, and all of a file that was written anew", async () => {
+test("a restarted file source reads appended lines, and reads a rewritten file from the start", async () => {
   save("log.txt", "one\ntwo\n");
   const first = await read({ file: "log.txt" });
   appendFileSync(join(folder, "log.txt"), "three\n");
@@ -167,7 +167,7 @@ function recordOf(value: unknown): SinkRecord {
   };
 }
 
-test("a CSV file goes on in its own layout, and no cell becomes a formula", async () => {
+test("the file sink appends to a CSV file in its existing layout and escapes formulas", async () => {
   save("out.csv", "name;id\nold;0");
   const sink = await openSink({ file: "out.csv" });
   await sink.write([recordOf({ id: -1, name: "=1+1" }), recordOf({ id: 2, name: "a;b" })]);
@@ -176,7 +176,7 @@ test("a CSV file goes on in its own layout, and no cell becomes a formula", asyn
   assert.equal(readFileSync(join(folder, "out.csv"), "utf8"), `name;id\nold;0\n'=1+1;-1\n"a;b";2\n`);
 });
 
-test("several files are shared out among tasks, and one that cannot be read leaves the others alone", async () => {
+test("files are distributed among tasks, and an unreadable file does not block the others", async () => {
   mkdirSync(join(folder, "inbox/other.csv"), { recursive: true });
   for (let number = 0; number < 9; number++) save(`inbox/part-${number}.csv`, `id\n${number}\n`);
   save("inbox/part-old.csv", Buffer.from("id\nR\xE9gion\n", "latin1"));
@@ -195,7 +195,7 @@ test("several files are shared out among tasks, and one that cannot be read leav
   assert.equal((await fileSource.tasks?.({ config: { ...config, file: "one.csv" } } as never, 3))?.length, 1);
 });
 
-test("a sink writes to a new file, with a header, after its file was rotated, deleted or truncated", async () => {
+test("the file sink starts a new file with a header after rotation, deletion or truncation", async () => {
   for (const [file, expected] of [
     ["rotated.csv", "id\n2\n"],
     ["rotated.jsonl", '{"id":2}\n'],
@@ -211,7 +211,7 @@ test("a sink writes to a new file, with a header, after its file was rotated, de
   }
 });
 
-test("in one of several files, only the lines with invalid bytes are refused", async () => {
+test("a source with several files rejects only the lines with invalid bytes", async () => {
   const parts = ["é\n", Buffer.from([0x61, 0xff, 0xc3, 0x0a]), "two 😀\n"];
   save("invalid-8.txt", Buffer.concat(parts.map((part) => Buffer.from(part))));
   save("invalid-16.txt", utf16("é\na\uD800\ntwo 😀\n"));
@@ -235,12 +235,12 @@ test("a pattern that matches no file is reported", async () => {
   assert.match((await read({ file: "missing/*.csv" })).problems.join(), /No file matches .*missing/);
 });
 
-test("the header of pandas' CSV file with one column is its first row", async () => {
+test("the first row of a single-column CSV file from pandas is read as the header", async () => {
   save("pandas.csv", ",price\n0,12.3\n");
   assert.deepEqual((await read({ file: "pandas.csv" })).values, [{ column_1: "0", price: "12.3" }]);
 });
 
-test("a CSV sink continues a file whose header it has escaped", async () => {
+test("a CSV sink appends to a file whose header it has escaped", async () => {
   for (const time of [1, 2]) {
     const sink = await openSink({ file: "escaped.csv" });
     await sink.write([recordOf({ "@timestamp": time })]);

@@ -1,5 +1,6 @@
 /** Converts the text of a file to records: lines, JSON Lines or CSV rows. */
 
+import { messageOf } from "@samsa/env";
 import { parseLosslessJson } from "@samsa/values";
 import type { Schema, SourceRecord } from "../../connector/index.ts";
 import { withKey } from "../record-key.ts";
@@ -40,7 +41,7 @@ function csvRecords(taken: string, layout: CsvLayout, key: string): SourceRecord
     const [only, ...others] = ends.map((end, index) => taken.slice(ends[index - 1] ?? 0, end));
     if (only !== undefined && others.length > 0)
       return [only, ...others].flatMap((row) => csvRecords(row, layout, key));
-    const refused = `In a row text follows quotes that are closed, or they are never closed: ${taken.trim().slice(0, 200)}`;
+    const refused = `A CSV row has text after a closing quote, or an unclosed quote: ${taken.trim().slice(0, 200)}`;
     return [{ value: { schema: text, value: taken }, refused }];
   }
   const schema = structOf(columns);
@@ -75,7 +76,7 @@ function jsonRecord(line: string, key: string): SourceRecord {
   try {
     return withKey({ value: { value: parseLosslessJson(line) } }, key);
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     const refused = `The line is not JSON: ${reason}. Each line must be one value: jq -c '.[]' makes lines of a list.`;
     return { value: { schema: text, value: line }, refused };
   }

@@ -14,7 +14,7 @@ const definitions = {
   url: {
     type: "password",
     importance: "high",
-    doc: "Where the requests go, as https://user:password@host/path",
+    doc: "The request URL, as https://user:password@host/path",
     check: wrongWebUrl,
   },
   method: {
@@ -37,7 +37,7 @@ const definitions = {
     min: 1,
     max: 10_000,
     importance: "medium",
-    doc: "The most records in a request. If it is more than 1, the body is a JSON array.",
+    doc: "The maximum number of records in a request. If it is more than 1, the body is a JSON array.",
   },
   format: {
     type: "string",
@@ -51,7 +51,7 @@ const definitions = {
     // A login that has expired says nothing about the record.
     default: ["401", "403", "408", "429"],
     importance: "low",
-    doc: "The statuses from 400 to 499 after which a request is repeated. With all others the service refuses the record.",
+    doc: "The statuses from 400 to 499 after which a request is retried. All others reject the record.",
     check: (codes: readonly string[]) =>
       codes.every((code) => /^4\d\d$/.test(code)) ? undefined : "Only statuses from 400 to 499 can be chosen.",
   },
@@ -120,7 +120,7 @@ class HttpService {
       if (outage === undefined) return;
       const { error, retryAfterMs = 0 } = outage;
       if (signal.aborted) throw error;
-      if (attempt === 0) logger.warn(`The request is repeated: ${error.message}`);
+      if (attempt === 0) logger.warn(`The request is retried: ${error.message}`);
       const pauseMs = Math.max(pausesMs[attempt] ?? pauseMsMax, Math.min(retryAfterMs, retryAfterMsMax));
       if (pauseMs >= reportedPauseMsMin) {
         await this.#commitAccepted();
@@ -170,7 +170,7 @@ class HttpService {
       const text = await startOf(response);
       if (status >= 200 && status < 300) return undefined;
       const moved = headers.location === undefined ? "" : `, and names ${headers.location} instead`;
-      const reason = `${url.host} answers ${status}${moved}: ${quoted(text)}`;
+      const reason = `${url.host} responded with ${status}${moved}: ${quoted(text)}`;
       if (status >= 400 && status < 500 && !config["retry.status.codes"].includes(String(status)))
         throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason);
       return { error: new Error(reason), retryAfterMs: retryAfterMsIn(headers, clock.nowMs()) };

@@ -54,7 +54,7 @@ async function freePort(): Promise<number> {
   return Number(service.host.split(":")[1]);
 }
 
-test("each record is a request with its place as the key, repeated after an outage and not after a refusal", async () => {
+test("the HTTP sink sends each record with an idempotency key, and retries outages but not rejections", async () => {
   const outages = [401, 503];
   await using service = await openService(({ body }) => {
     if (body === "bad") return 422;
@@ -85,7 +85,7 @@ test("each record is a request with its place as the key, repeated after an outa
   await opened.worker.delete("calls");
 });
 
-test("a sink waits as long as Retry-After says, shows the cause, and continues at the refused record", async () => {
+test("the HTTP sink honors Retry-After, reports the cause and resumes at the rejected record", async () => {
   let quota = 2;
   const headers = ["600", "Fri, 01 Jan 2100 00:00:00 GMT", "1"];
   await using service = await openService(
@@ -112,7 +112,7 @@ test("a sink waits as long as Retry-After says, shows the cause, and continues a
   await worker.delete("quota");
 });
 
-test("a sink whose service is down is not RUNNING until a request has succeeded", async () => {
+test("an HTTP sink whose endpoint is down is not RUNNING until a request succeeds", async () => {
   const url = `http://127.0.0.1:${await freePort()}`;
   await using opened = await openTestWorker(node.bootstrapServers);
   await opened.kafka.producer().send("down", { value: "first" });
@@ -122,7 +122,7 @@ test("a sink whose service is down is not RUNNING until a request has succeeded"
   await opened.worker.delete("down");
 });
 
-test("a batch is a list with the place of each record, and a refused one is halved", async () => {
+test("an HTTP sink batch lists each record's topic, partition and offset; a rejected batch is split in half", async () => {
   await using service = await openService(({ body }) => (body.includes("bad") ? 400 : 200));
   await using opened = await openTestWorker(node.bootstrapServers);
   const values = ["a", "b", "bad", "d", "e"];
@@ -152,7 +152,7 @@ test("a batch is a list with the place of each record, and a refused one is halv
   await opened.worker.delete("lists");
 });
 
-test("a redirect is not followed, and a wrong URL or header is refused without being shown", async () => {
+test("the HTTP sink does not follow redirects, and rejects an invalid URL or header without echoing it", async () => {
   await using service = await openService(() => 307);
   await using opened = await openTestWorker(node.bootstrapServers);
   await opened.kafka.producer().send("moved", { value: "first" });
@@ -173,7 +173,7 @@ test("a redirect is not followed, and a wrong URL or header is refused without b
   await opened.worker.delete("moved");
 });
 
-test("a webhook answers when the record is committed, and tells senders what is wrong", async () => {
+test("the webhook source responds after the record is committed, and explains invalid requests", async () => {
   await using opened = await openTestWorker(node.bootstrapServers);
   await opened.kafka.admin().topics.create([{ name: "events", configs: { "max.message.bytes": "1000" } }]);
   const port = await freePort();
@@ -221,7 +221,7 @@ test("a webhook answers when the record is committed, and tells senders what is 
   await opened.worker.delete("events");
 });
 
-test("a webhook checks signatures, and frees its port when it changes", async () => {
+test("the webhook source verifies signatures and releases its port when it is reconfigured", async () => {
   await using opened = await openTestWorker(node.bootstrapServers);
   const port = await freePort();
   const config = {

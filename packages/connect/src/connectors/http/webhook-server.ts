@@ -99,7 +99,7 @@ export class WebhookServer {
   #refusalOf({ url = "", method = "", headers }: IncomingMessage): Refusal | undefined {
     const { path, bodyBytesMax, signatureHeader } = this.#rules;
     if (url.replace(/\?.*$/s, "") !== path) return [404, "There is no webhook at this path."];
-    if (!methods.has(method)) return [405, "A webhook takes POST and PUT."];
+    if (!methods.has(method)) return [405, "A webhook accepts only POST and PUT."];
     if (signatureHeader === "" && !sendsSecret(headers, this.#rules))
       return [401, `The header ${this.#rules.secretHeader} does not have the secret.`];
     if ((headers["content-encoding"] ?? "identity") !== "identity")

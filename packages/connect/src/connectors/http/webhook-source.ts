@@ -37,7 +37,7 @@ const definitions = {
   secret: {
     type: "password",
     importance: "high",
-    doc: "What senders must know. They send it, or sign with it.",
+    doc: "The shared secret. Senders send it, or sign their requests with it.",
   },
   "secret.header": {
     type: "string",
@@ -58,7 +58,7 @@ const definitions = {
     default: "json",
     values: formats,
     importance: "medium",
-    doc: "What the bodies are.",
+    doc: "The format of request bodies.",
   },
   key: { type: "string", default: "", importance: "medium", doc: "The field that becomes the key." },
   headers: {
@@ -73,13 +73,13 @@ const definitions = {
     min: 1,
     max: 32 * 1024 * 1024,
     importance: "low",
-    doc: "The largest body.",
+    doc: "The maximum size of a request body, in bytes.",
   },
 } as const;
 
 export const webhookSource = source({
   config: definitions,
-  doc: "Requests from other systems into a topic.",
+  doc: "Writes HTTP requests from other systems to a topic.",
   check({ config, allowedAddress }) {
     try {
       allowedAddress(config.port);

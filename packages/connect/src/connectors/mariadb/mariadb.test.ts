@@ -26,7 +26,7 @@ const readable: Modes = {
 const read = (text: string, value: unknown, modes = debezium): unknown =>
   columnCodec({ text, labels: [] }, modes)?.read(value);
 
-test("a query and the binlog give the same values", () => {
+test("a snapshot query and the binlog decode to the same values", () => {
   for (const [type, queried, logged, expected] of [
     ["int(10) unsigned", "4294967295", 4_294_967_295, 4_294_967_295],
     ["bigint(20)", "-9223372036854775808", "-9223372036854775808", -9_223_372_036_854_775_808n],
@@ -40,7 +40,7 @@ test("a query and the binlog give the same values", () => {
   }
 });
 
-test("times can be negative, and 0000-00-00 is no date", () => {
+test("TIME values can be negative, and 0000-00-00 is not decoded as a date", () => {
   assert.equal(read("time(3)", "-100:00:01.500"), -360_001_500_000);
   assert.equal(read("time", "-10:20:30", readable), "-10:20:30Z");
   assert.equal(read("date", "0000-00-00"), null);
@@ -54,7 +54,7 @@ test("a zero date in a NOT NULL column is the epoch", () => {
   assert.equal(columnCodec({ text: "datetime", labels: [] }, debezium, false)?.read("0000-00-00 00:00:00"), 0);
 });
 
-test("an offset keeps the rows of a transaction, prepared transactions and unfinished tables", () => {
+test("a source offset round-trips the row count of a transaction, prepared transactions and unfinished snapshots", () => {
   const at = { file: "binlog.000002", pos: 4711, gtids: "0-1-5" };
   const prepared = [{ ...at, xid: "78,,1", gtid: "0-1-4" }];
   const position = { ...startingAt(at), rows: 3, prepared, unfinished: ["shop.a", "shop.b"], begun: ["shop.a"] };
@@ -65,7 +65,7 @@ test("an offset keeps the rows of a transaction, prepared transactions and unfin
   assert.equal(withGtid("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
 });
 
-test("a column has its type and encoding in each mode, and TIME is no time of day", () => {
+test("a column has the right type and encoding in each mode, and TIME is not a time of day", () => {
   const expectations = [
     ["decimal(10,2)", "decimal(10,2) as text", "decimal(10,2) as text"],
     ["bigint unsigned", "int64", "decimal(20,0) as text"],
@@ -81,13 +81,13 @@ test("a column has its type and encoding in each mode, and TIME is no time of da
   for (const [text, ...types] of expectations) assert.deepEqual([typeOf(text, debezium), typeOf(text, hex)], types);
 });
 
-test("an unsigned bigint that becomes negative is a difference", () => {
+test("an unsigned BIGINT that overflows to a negative value is reported", () => {
   const codec = columnCodec({ text: "bigint(20) unsigned", labels: [] }, debezium);
   assert.equal(codec?.differenceOf?.(codec.read("9223372036854775807")), undefined);
   assert.match(String(codec?.differenceOf?.(codec.read("9223372036854775808"))), /negative/);
 });
 
-test("a Galera cluster with another UUID is a difference, and another node of the same cluster is not", async () => {
+test("a Galera cluster with another UUID is detected as a different server; another node of the same cluster is not", async () => {
   const differences: string[] = [];
   const check = (cluster: string, timestampMs: number, stored?: Parameters<typeof checkedIdentity>[2]) => {
     const database = {

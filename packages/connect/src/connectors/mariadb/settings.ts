@@ -73,14 +73,14 @@ export const definitions = {
     check: (value: string) => (/^[\w.-]+$/.test(value) ? undefined : "It has letters, digits and . _ - only."),
   },
   "database.include.list": tables("Regular expressions for the databases to read. All if empty."),
-  "database.exclude.list": tables("Regular expressions for the databases to leave out."),
+  "database.exclude.list": tables("Regular expressions for the databases to exclude."),
   "table.include.list": {
     ...tables("Regular expressions for the tables to read, as database.table. All if empty."),
     importance: "high",
   },
-  "table.exclude.list": tables("Regular expressions for the tables to leave out."),
+  "table.exclude.list": tables("Regular expressions for the tables to exclude."),
   "column.include.list": tables("Regular expressions for the columns to read, as database.table.column. All if empty."),
-  "column.exclude.list": tables("Regular expressions for the columns to leave out."),
+  "column.exclude.list": tables("Regular expressions for the columns to exclude."),
   "message.key.columns": {
     type: "string",
     default: "",

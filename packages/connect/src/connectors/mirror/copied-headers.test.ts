@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { headerCopier } from "./copied-headers.ts";
 
-test("the types of the copied topic get the name of the copy, and other headers stay as they are", () => {
+test("mirroring renames the topic in the types header and leaves other headers unchanged", () => {
   const copy = headerCopier("orders", "east.orders");
   const copied = (key: string, text: string): string => String(copy({ key, value: Buffer.from(text) }).value);
   const types = (topic: string): string => JSON.stringify({ topic, value: "struct<id int64>" });

@@ -29,7 +29,7 @@ async function copied(topic: string, count: number): Promise<ConsumedRecord<Buff
   return records;
 }
 
-test("records keep their partitions, keys, headers, bytes and times; new partitions and settings follow", async () => {
+test("mirrored records keep partition, key, headers, value and timestamp; new partitions and configs are synced", async () => {
   const { topics, configs } = kafka.admin();
   await topics.create([{ name: "orders", partitions: 2, configs: { "retention.ms": "86400000000" } }]);
   const producer = kafka.producer();
@@ -72,7 +72,7 @@ test("records keep their partitions, keys, headers, bytes and times; new partiti
   await producer.close();
 });
 
-test("a group continues in the other cluster where it has stopped", async () => {
+test("a consumer group resumes in the target cluster at its translated offsets", async () => {
   await kafka.admin().topics.create([{ name: "events", partitions: 1 }]);
   const producer = kafka.producer({ transactionalId: "events" });
   // Each transaction has a marker in the log, so the offsets of the clusters differ.
@@ -109,7 +109,7 @@ test("a group continues in the other cluster where it has stopped", async () => 
   await producer.close();
 });
 
-test("topics with the same names are not copied back, until the first copy has ended", async () => {
+test("topics mirrored under the same name are not mirrored back until the first mirror has stopped", async () => {
   await using back = await openTestWorker(old.bootstrapServers);
   await back.worker.configure("back", {
     "source.cluster.bootstrap.servers": target.bootstrapServers,
@@ -127,7 +127,7 @@ test("topics with the same names are not copied back, until the first copy has e
   assert.deepEqual([opened.worker.names, back.worker.names], [["moved"], ["back"]]);
 });
 
-test("a cluster is not copied into itself", async () => {
+test("mirroring a cluster into itself is refused", async () => {
   const config = { "connector.class": "mirror", "source.cluster.bootstrap.servers": target.bootstrapServers };
   await assert.rejects(opened.worker.configure("self", config), /It is the worker's own cluster/);
 });

@@ -18,7 +18,7 @@ export async function createTopic(kafka: Kafka, logger: Logger, topic: NewTopic)
   const [created] = await topics.create([replicationFactor > 0 ? topic : others]);
   if (created?.error?.code === "INVALID_REPLICATION_FACTOR" && replicationFactor > 0) {
     logger.info(
-      `${topic.name} gets the brokers' usual number of replicas, because there are fewer than ${replicationFactor} brokers`,
+      `${topic.name} gets the default replication factor, because there are fewer than ${replicationFactor} brokers`,
     );
     return createTopic(kafka, logger, { ...topic, replicationFactor: -1 });
   }

@@ -66,7 +66,7 @@ export const flowSettings = {
     default: "source",
     values: ["source", "target"],
     importance: "low",
-    doc: "The cluster of the topic that says which offsets belong together.",
+    doc: "The cluster that has the offset-syncs topic.",
   },
   topics: patterns([".*"], "high", "Names or regular expressions of the topics to copy."),
   "topics.exclude": patterns(
@@ -95,7 +95,7 @@ export const topicSettings = {
     default: "target",
     values: ["source", "target"],
     importance: "low",
-    doc: "Which cluster's defaults hold for copied topics.",
+    doc: "Which cluster's defaults apply to mirrored topics.",
   },
   "refresh.topics.enabled": flag(true, "Whether new topics and partitions are copied without a restart."),
   "refresh.topics.interval.seconds": seconds(600, "How often new topics and partitions are looked for"),
@@ -146,7 +146,7 @@ export const groupSettings = {
   "groups.exclude": patterns(
     ["console-consumer-.*", "connect-.*", "__.*"],
     "medium",
-    "Names or regular expressions of groups that are left out.",
+    "Names or regular expressions of groups to exclude.",
   ),
   "refresh.groups.enabled": flag(true, "Whether new groups are copied without a restart."),
   "refresh.groups.interval.seconds": seconds(600, "How often new groups are looked for"),

@@ -1,4 +1,5 @@
 /** The other cluster, and what both connectors must know about the two. */
+import { messageOf } from "@samsa/env";
 import { Kafka } from "@samsa/client";
 import { reasonOf } from "../../connect-error.ts";
 import type { ConnectorContext, SettingDefinitions, SettingMistake } from "../../connector/index.ts";
@@ -38,7 +39,7 @@ export async function wrongSource(context: Context): Promise<readonly SettingMis
     if (clusterId === null || clusterId !== target.clusterId) return [];
     return [{ setting, message: "It is the worker's own cluster. Run the worker at the cluster that gets the copy." }];
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     return [{ setting, message: `${context.config[setting]} cannot be reached: ${reason}` }];
   } finally {
     await source.close().catch(() => {});

@@ -9,7 +9,7 @@ import { sqlValue } from "./sql-value.ts";
 const written = (value: unknown, name: string, schema?: Schema, length?: number) =>
   JSON.stringify(sqlValue({ value, schema, type: schema && typeOfSchema(schema) }, { name, length }, "c"));
 
-test("values have the form that PostgreSQL reads for the column", () => {
+test("values are formatted as PostgreSQL expects for the column type", () => {
   assert.equal(written("deadbeef", "bytea"), '"\\\\xdeadbeef"');
   assert.equal(written(Buffer.from("deadbeef", "hex"), "bytea"), '"\\\\xdeadbeef"');
   assert.equal(written("Cg==", "bit", undefined, 4), '"1010"');
@@ -27,13 +27,13 @@ test("values have the form that PostgreSQL reads for the column", () => {
   assert.equal(written(["null", null], "_jsonb"), '["null",null]');
 });
 
-test("a value that a column cannot have is refused with its path, its original and the reason", () => {
+test("a value that does not fit its column is rejected with its path, the value and the reason", () => {
   assert.throws(() => written(["a", "\0"], "_text"), { message: /^c\[1\]: "\\u0000" has the character U\+0000/ });
   assert.throws(() => written("+300000-01-01T00:00:00Z", "timestamp"), { message: /^c: "\+300000.* is outside/ });
   assert.throws(() => written(Buffer.from([255]), "text"), /is not UTF-8/);
 });
 
-test("a new column has the type of the source, of the schema, or of its value", () => {
+test("a new column's type comes from the source column, the schema or the value", () => {
   const type = (value: unknown, schema?: Schema, sourceType?: string) =>
     columnTypeOf({ value, schema, type: schema && typeOfSchema(schema), sourceType });
   assert.equal(type("12.30", undefined, "numeric(10,2)"), "numeric(10,2)");
@@ -43,7 +43,7 @@ test("a new column has the type of the source, of the schema, or of its value", 
   assert.equal(type(null), undefined);
 });
 
-test("only types are taken for types", () => {
+test("isTypeText accepts only valid PostgreSQL type names", () => {
   for (const type of ["numeric(10,2)", "timestamp(3) without time zone", "character varying(20)[]", '"char"']) {
     assert(isTypeText(type), type);
   }

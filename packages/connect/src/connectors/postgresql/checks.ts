@@ -115,7 +115,7 @@ function mistakesOfTables(tables: readonly TableState[], publisher: Publisher): 
   const { settings, user, publication } = publisher;
   const mistakes = (problemOf: (table: TableState) => string | undefined): SettingMistake[] => {
     const found = tables.flatMap((table) => problemOf(table) ?? []);
-    const more = found.length > listedMax ? [`${found.length - listedMax} more tables have the same mistake`] : [];
+    const more = found.length > listedMax ? [`${found.length - listedMax} more tables have the same error`] : [];
     return [...found.slice(0, listedMax), ...more].map((message) => ({ setting: tablesSetting, message }));
   };
   const mode = settings["snapshot.mode"];

@@ -7,12 +7,12 @@ const read = (text: string): unknown => readLogicalMessage(Buffer.from(text, "la
 const relationId = "\0\0\0\x07";
 const nullRow = "\0\x01n";
 
-test("type, origin and logical messages are harmless, and other unknown messages fail", () => {
+test("pgoutput type, origin and logical messages are ignored, and unknown messages throw", () => {
   for (const type of "YOM") assert.deepEqual(read(type), { type: "other" });
   for (const type of "SEcAbPKrp") assert.throws(() => read(type), /unknown message/);
 });
 
-test("an unknown kind of row or replica identity fails", () => {
+test("an unknown tuple type or replica identity throws", () => {
   assert.deepEqual(read(`D${relationId}K${nullRow}`), { type: "delete", relationId: 7, before: [null] });
   for (const type of "IUD") assert.throws(() => read(`${type}${relationId}X${nullRow}`), /unknown kind of row/);
   assert.throws(() => read(`R${relationId}public\0items\0x\0\0`), /unknown replica identity/);

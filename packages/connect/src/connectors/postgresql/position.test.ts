@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { offsetOf, type Position, positionOf } from "./position.ts";
 
-test("a position survives its offset", () => {
+test("a WAL position round-trips through its source offset", () => {
   const positions: Position[] = [
     { lsn: 26394264n, partial: undefined, unfinished: [] },
     { lsn: 26394264n, partial: { commitLsn: 26400000n, changes: 7 }, unfinished: ["shop.items"] },
@@ -11,7 +11,7 @@ test("a position survives its offset", () => {
   for (const position of positions) assert.deepEqual(positionOf(offsetOf(position)), position);
 });
 
-test("reading continues where Debezium stopped", () => {
+test("the PostgreSQL source resumes from an offset stored by Debezium", () => {
   const fields = { lsn: 26412112, lsn_proc: 26412112, lsn_commit: 26409744, lsn_events_processed: 1, txId: 742 };
   assert.deepEqual(positionOf(fields), {
     lsn: 26409744n,

@@ -88,7 +88,7 @@ export const definitions = {
     type: "list",
     default: [],
     group: "Tables",
-    doc: "Regular expressions for the schemas to leave out.",
+    doc: "Regular expressions for the schemas to exclude.",
   },
   "table.include.list": {
     type: "list",
@@ -101,7 +101,7 @@ export const definitions = {
     type: "list",
     default: [],
     group: "Tables",
-    doc: "Regular expressions for the tables to leave out.",
+    doc: "Regular expressions for the tables to exclude.",
   },
   "column.include.list": {
     type: "list",
@@ -113,7 +113,7 @@ export const definitions = {
     type: "list",
     default: [],
     group: "Tables",
-    doc: "Regular expressions for the columns to leave out.",
+    doc: "Regular expressions for the columns to exclude.",
   },
   "message.key.columns": {
     type: "string",

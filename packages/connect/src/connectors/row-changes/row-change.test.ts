@@ -25,7 +25,7 @@ const changeOf = (given: SinkRecord) => rowChangeOf(given, false);
 
 const source = { schema: "public", table: "items", columns: "integer|jsonb|date" };
 
-test("an envelope is a row, a deletion or a tombstone", () => {
+test("a Debezium envelope is parsed as an upsert, a delete or a tombstone", () => {
   const after = { id: 1, data: '{"a": 0.10}', day: "2026-12-20Z" };
   const change = changeOf(record({ id: 1 }, { before: null, after, source, op: "c" }));
   assert.deepEqual(change?.source, { schema: "public", table: "items" });
@@ -38,24 +38,24 @@ test("an envelope is a row, a deletion or a tombstone", () => {
   assert.equal(changeOf(record(null, null)), undefined);
 });
 
-test("large values that did not change are named, not written", () => {
+test("unchanged TOAST values are listed as missing and are not written", () => {
   const change = changeOf(record("a", { name: "x", text: defaultPlaceholder, list: [defaultPlaceholder] }));
   assert(change?.row !== undefined);
   assert.deepEqual(documentOf(change.row, placeholderTest()), { fields: { name: "x" }, unchanged: ["text", "list"] });
 });
 
-test("a value without columns is refused", () => {
+test("a record value without columns is rejected", () => {
   assert.throws(() => changeOf(record("a", "text")), RecordRefused);
 });
 
-test("a truncate record is no row, and an unknown operation is refused", () => {
+test("a truncate record is not parsed as a row, and an unknown operation is rejected", () => {
   const change = changeOf(record(null, { before: null, after: null, source, op: "t" }));
   assert.deepEqual([change?.isTruncate, change?.row], [true, undefined]);
   assert.throws(() => changeOf(record(null, { after: null, source, op: "x" })), /unknown operation x/);
   assert.throws(() => changeOf(record({ id: 1 }, { after: null, source, op: "u" })), /no row/);
 });
 
-test("a column named 2024 has its own type", () => {
+test("a column with a numeric name such as 2024 gets the right type", () => {
   const columns = columnTypesText([
     ["id", "integer"],
     ["2024", "date"],
@@ -64,14 +64,14 @@ test("a column named 2024 has its own type", () => {
   assert.deepEqual([row?.get("id")?.sourceType, row?.get("2024")?.sourceType], ["integer", "date"]);
 });
 
-test("a JSON string as a key loses its quotes only with decode.keys", () => {
+test("a JSON string key is unquoted only with decode.keys", () => {
   const textOf = (key: string, decodesKeys: boolean) =>
     keyText(rowChangeOf(record(key, {}), decodesKeys)?.key ?? new Map());
   assert.deepEqual([textOf('"Oslo"', true), textOf('"Oslo"', false)], ["Oslo", '"Oslo"']);
   assert.equal(textOf('"a" or "b"', true), '"a" or "b"');
 });
 
-test("numbers that a schema names become the dates and times that they stand for", () => {
+test("numbers with a logical date or time schema are converted to dates and times", () => {
   const timestamp = "io.debezium.time.MicroTimestamp";
   for (const [name, value, expected] of [
     [timestamp, 1797761472123456, "2026-12-20T10:11:12.123456Z"],

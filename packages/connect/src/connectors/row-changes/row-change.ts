@@ -69,7 +69,7 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
     return key === undefined ? undefined : { ...common, row: undefined };
   }
   const fields = value.value;
-  if (!isPlainObject(fields)) throw new RecordRefused(record, "the value is no object, so it has no columns");
+  if (!isPlainObject(fields)) throw new RecordRefused(record, "the value is not an object, so it has no columns");
   const { before, after, source, op } = fields;
   // A row may have columns of these names.
   const isRow: boolean = !isEnvelope(fields) || !("after" in fields || (isOperation(op) && isPlainObject(source)));

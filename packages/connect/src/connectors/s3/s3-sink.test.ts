@@ -57,7 +57,7 @@ async function write({ kafka }: TestWorker, topic: string, values: readonly unkn
 
 const config = { "connector.class": "s3", url: "s3://archive/shop" };
 
-test("objects have the topic, the partition and the first offset in their names", async () => {
+test("S3 object names contain the topic, the partition and the first offset", async () => {
   const store = new MemoryStore();
   await using worker = await opened(store);
   const rows = Array.from({ length: 7 }, (_, id) => ({ id }));
@@ -82,7 +82,7 @@ test("objects have the topic, the partition and the first offset in their names"
   while ((await offsetsOf()).join() !== "2,4");
 });
 
-test("the time of records ends an object, and after a while it is written anyway; CSV has the columns of all rows", async () => {
+test("the S3 sink rotates objects by record time and by wall clock; a CSV object has the columns of all rows", async () => {
   const store = new MemoryStore();
   await using worker = await opened(store);
   await write(worker, "visits", []);
@@ -100,7 +100,7 @@ test("the time of records ends an object, and after a while it is written anyway
   assert.deepEqual(store.lines, ["page,ms,by", "'=a,9007199254740993,", "b,,mia", "page", "c"]);
 });
 
-test("each record is there once, although writes fail, answers are lost and the worker is replaced", async () => {
+test("the S3 sink writes each record exactly once despite failed writes, lost responses and a worker restart", async () => {
   const store = new MemoryStore();
   let writes = 0;
   store.disturb = (when) => {
@@ -123,7 +123,7 @@ test("each record is there once, although writes fail, answers are lost and the 
   );
 });
 
-test("an object whose time has come is written after an outage, without further records", async () => {
+test("an object that is due for rotation is written after an outage, without further records", async () => {
   const store = new MemoryStore();
   let isAway = true;
   store.disturb = () => {
@@ -139,7 +139,7 @@ test("an object whose time has come is written after an outage, without further 
   assert.deepEqual(store.lines, ['{"id":1}']);
 });
 
-test("topics that a transform routes to one name share a folder, and none replaces the objects of another", async () => {
+test("topics that a transform routes to one name share a folder without overwriting each other's objects", async () => {
   const store = new MemoryStore();
   await using worker = await opened(store);
   for (const topic of ["eu.sales", "us.sales"]) await write(worker, topic, [{ topic }]);
@@ -154,7 +154,7 @@ test("topics that a transform routes to one name share a folder, and none replac
   ]);
 });
 
-test("the objects of a topic that is created again do not replace the earlier ones", async () => {
+test("objects of a recreated topic do not overwrite earlier objects", async () => {
   const store = new MemoryStore();
   await using worker = await opened(store);
   let writes = 0;
@@ -200,7 +200,7 @@ test("an object that is stored after its topic was recreated commits no offset f
   );
 });
 
-test("settings with .. as a folder are refused", async () => {
+test("S3 settings with .. as a path segment are rejected", async () => {
   await using worker = await opened(new MemoryStore());
   for (const setting of ["topics.dir", "directory.delim", "file.delim", "url"]) {
     const wrong = { ...config, topics: "orders", [setting]: setting === "url" ? "s3://a/../b" : "/../" };

@@ -33,7 +33,7 @@ export const definitions = {
     importance: "medium",
     group: "Store",
     doc: "The address of an S3 server that is not AWS, such as http://localhost:9000.",
-    check: (url: string) => (/^https?:$/.test(URL.parse(url)?.protocol ?? "") ? undefined : "It is no http address."),
+    check: (url: string) => (/^https?:$/.test(URL.parse(url)?.protocol ?? "") ? undefined : "The value is not an HTTP URL."),
   },
   "s3.region": {
     type: "string",
@@ -136,7 +136,7 @@ export const definitions = {
     max: 256 * 1024 * 1024,
     importance: "medium",
     group: "Rotation",
-    doc: "An object is full when its records have so many bytes, before compression.",
+    doc: "The size in bytes, before compression, at which an object is full.",
   },
   "rotate.interval.ms": {
     type: "long",
@@ -183,7 +183,7 @@ export const rules: SettingRules = {
     "partition.*": "Objects are named by topic, partition and offset.",
     "timestamp.*": "Objects are named by topic, partition and offset.",
     "s3.credentials.provider.*": "Java classes cannot be loaded.",
-    "s3.compression.level": "gzip has its usual level.",
+    "s3.compression.level": "gzip always uses its default level.",
     "s3.ssea.name": "The bucket's own encryption counts.",
     "s3.sse.*": "The bucket's own encryption counts.",
     "s3.acl.canned": "The bucket's own settings count.",

@@ -76,7 +76,7 @@ const order = {
 };
 
 for (const name of ["avro", "json-schema", "protobuf"])
-  test(`${name}: a changed row keeps its values and their meaning`, async () => {
+  test(`${name}: a change event keeps its values and logical types`, async () => {
     const converter = converterNamed(name);
     const value = { before: null, after: order, op: "c" };
     const bytes = await converter.toBytes("orders", { schema: envelope, value });
@@ -92,7 +92,7 @@ function meaningOf({ schema }: Data): unknown {
   return [schema?.name, after?.name, after?.fields?.map(({ field, type, name }) => [field, type, name])];
 }
 
-test("a null gets the field's default only where that is asked for", async () => {
+test("null is replaced with the field's default only if that is configured", async () => {
   const schema: Schema = {
     type: "struct",
     fields: [{ type: "string", field: "note", optional: true, default: "none" }],
@@ -107,7 +107,7 @@ test("a null gets the field's default only where that is asked for", async () =>
   }
 });
 
-test("values without a schema share one that grows, also after a restart", async () => {
+test("schemaless values share one inferred schema that evolves, also after a restart", async () => {
   const bytes: (Buffer | null)[] = [];
   const values = [
     { id: 1, price: 8, note: null },
@@ -127,13 +127,13 @@ test("values without a schema share one that grows, also after a restart", async
   assert.deepEqual(read[6], { id: 4, price: 9, place: null, note: null });
 });
 
-test("a JSON Schema for values without one can get more fields later", async () => {
+test("a JSON Schema inferred from schemaless values can gain fields later", async () => {
   await converterNamed("json-schema").toBytes("closed", { value: { place: { city: "Turin" } } });
   const [{ schema = "" } = {}] = registry.versions.filter(({ subject }) => subject === "closed-value");
   assert.equal(schema.match(/"additionalProperties":false/g)?.length, 2);
 });
 
-test("a schema that somebody has registered is used for values without one", async () => {
+test("an already registered schema is used for schemaless values", async () => {
   const fields = [
     { name: "size", type: { type: "enum", name: "Size", symbols: ["S", "M"] } },
     { name: "price", type: { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 } },
@@ -147,7 +147,7 @@ test("a schema that somebody has registered is used for values without one", asy
   await assert.rejects(async () => converter.toBytes("shirts", { value: { size: "XL", price: 1 } }), /size is "XL"/);
 });
 
-test("a registry that is down is an outage, and one that refuses the schema is not", async () => {
+test("an unreachable schema registry is a retriable error, and a rejected schema is not", async () => {
   const converter = converterNamed("avro");
   registry.intercept = () => [401, { error_code: 401, message: "Unauthorized" }];
   const value = { schema: { type: "struct", fields: [{ type: "string", field: "a" }] } as const, value: { a: "b" } };
@@ -170,7 +170,7 @@ for (const [name, settings] of [
   ["json-schema"],
   ["json-schema", { "decimal.format": "NUMERIC" }],
 ] as const)
-  test(`${name}${settings ? " with numbers" : ""}: values arrive equal, or their path is reported`, async () => {
+  test(`${name}${settings ? " with numbers" : ""}: values round-trip, or the path of the changed value is reported`, async () => {
     const converter = converterNamed(name, settings);
     const topic = `exact-${name}-${settings === undefined}`;
     const schema = struct({
@@ -191,7 +191,7 @@ for (const [name, settings] of [
     assert.deepEqual(await through({ value: own }, `${topic}-own`), { at: 1_700_000_000_123, tags: { a: "b" } });
   });
 
-test("a union takes nothing from the fields beside it", async () => {
+test("a union does not affect its sibling fields", async () => {
   const fields = [
     { name: "choice", type: ["int", "string"] },
     { name: "price", type: { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 } },
@@ -204,7 +204,7 @@ test("a union takes nothing from the fields beside it", async () => {
 });
 
 for (const name of ["avro", "protobuf", "json-schema"])
-  test(`${name}: with the header, a string gets its type, and the decimals of a map their scale`, async () => {
+  test(`${name}: the types header restores a string's logical type and the scale of decimals in a map`, async () => {
     const [converter, topic] = [converterNamed(name), `typed-${name}`];
     const logical = { kind: "decimal", precision: 10, scale: 2, encoding: "text" } as const;
     const schema = struct({ "net price": { type: "string", logical }, taxes: { type: "map", values: decimal } });
@@ -216,7 +216,7 @@ for (const name of ["avro", "protobuf", "json-schema"])
     assert.deepEqual(decoder(typesOf(typed).value!)(typed.value.value), [1230n, new Map([["vat", 1n]])]);
   });
 
-test("a property that a JSON Schema does not name is a loss, and so are the microseconds of Protobuf's times", async () => {
+test("dropping a property unknown to the JSON Schema, or microseconds of Protobuf timestamps, is reported", async () => {
   const lossOf = async (name: string, id: number, data: Buffer | number[]) =>
     (await converterNamed(name).fromBytes("lossy", Buffer.from([0, 0, 0, 0, id, ...data]))).loss;
   const items = { type: "object", properties: { id: { type: "integer" } } };

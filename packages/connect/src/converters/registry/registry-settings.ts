@@ -14,7 +14,7 @@ const subjectStrategy = {
   type: "string",
   default: strategies[0],
   importance: "medium",
-  doc: `What the subject is called by: ${strategies.join(", ")}.`,
+  doc: `The subject name strategy: ${strategies.join(", ")}.`,
   check: (value: string) => (strategyNamed(value) ? undefined : `${value} is not one of ${strategies.join(", ")}.`),
 } as const;
 
@@ -75,7 +75,7 @@ export const registrySettings = {
     type: "boolean",
     default: false,
     importance: "medium",
-    doc: "Whether schemas that differ only in the order of what has no order count as one.",
+    doc: "Whether schemas are normalized before they are registered or looked up.",
   },
   "key.subject.name.strategy": subjectStrategy,
   "value.subject.name.strategy": subjectStrategy,
@@ -96,7 +96,7 @@ export const registrySettings = {
   },
 } as const satisfies SettingDefinitions;
 
-const noFiles = "Whoever configures a connector cannot name files of the worker.";
+const noFiles = "A connector configuration cannot refer to files on the worker.";
 
 export const registryRules: SettingRules = {
   ignored: [
@@ -133,7 +133,7 @@ function wrongAddress(value: string): string | undefined {
   const wrong = value.split(",").find((each) => !["http:", "https:"].includes(URL.parse(each.trim())?.protocol ?? ""));
   if (wrong === undefined) return undefined;
   // An address may contain a password.
-  return "It is not the address of a registry, such as http://localhost:8081.";
+  return "The value is not a schema registry URL, such as http://localhost:8081.";
 }
 
 export function registryOptionsIn(config: Settings<typeof registrySettings>): RegistryOptions {

@@ -32,11 +32,11 @@ export const serveConnectors: Serve = (route) => {
     const { worker, body } = call;
     const other = Object.keys(body).find((key) => !known.has(key));
     if (other !== undefined)
-      throw new ConnectError(500, `Unrecognized field "${other.slice(0, 100)}"; there are ${[...known].join(", ")}.`);
+      throw new ConnectError(500, `Unrecognized field "${other.slice(0, 100)}"; valid fields are ${[...known].join(", ")}.`);
     const { initial_state: state } = body;
     const initialState = typeof state === "string" ? initialStates[state.toUpperCase()] : undefined;
     if (state !== undefined && state !== null && initialState === undefined)
-      throw new ConnectError(500, `initial_state is one of ${Object.keys(initialStates).join(", ")}.`);
+      throw new ConnectError(500, `initial_state must be one of ${Object.keys(initialStates).join(", ")}.`);
     const config = textsIn(body.config);
     const name = typeof body.name === "string" ? body.name.trim() : (config.name ?? "");
     await worker.configure(name, config, { mustBeNew: true, initialState });

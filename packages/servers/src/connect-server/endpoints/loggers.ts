@@ -16,7 +16,7 @@ export const serveLoggers: Serve = (route) => {
   route("PUT", "/admin/loggers/:logger", async (call) => {
     const name = call.param("logger");
     const level = levelNamed(call.body.level);
-    if (level === undefined) throw new ConnectError(404, `Invalid log level; there are ${loggerLevels.join(", ")}.`);
+    if (level === undefined) throw new ConnectError(404, `Invalid log level; valid levels are ${loggerLevels.join(", ")}.`);
     if (call.query("scope")[0] !== "cluster") return ok(call.worker.loggers.set(name, level));
     await call.worker.setLevelEverywhere(name, level);
     return done;

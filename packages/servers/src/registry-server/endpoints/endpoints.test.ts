@@ -37,7 +37,7 @@ test("trailing slashes, repeated parameters and unknown formats are accepted, an
   assert.deepEqual(await request("GET", "/schemas/ids/2/schema?format=other"), ["Inner"]);
 });
 
-test("a subject inherits the level and normalize separately", async (context) => {
+test("a subject inherits the compatibility level and normalize separately", async (context) => {
   const { request } = await start(context);
   await request("PUT", "/config/a", { normalize: false });
   await request("PUT", "/config/b", { compatibility: "NONE" });
@@ -46,7 +46,7 @@ test("a subject inherits the level and normalize separately", async (context) =>
   assert.deepEqual(await request("GET", "/config/b"), { compatibilityLevel: "NONE", normalize: true });
 });
 
-test("a program keeps the ids and references of each context apart", async (context) => {
+test("a client keeps schema ids and references separate for each context", async (context) => {
   const { url } = await start(context);
   const client = new Registry({ url });
   const plain = await client.avro("a-value", record("R", { cents: "int", count: "int" }));

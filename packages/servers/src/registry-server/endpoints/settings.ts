@@ -82,7 +82,7 @@ function wantedConfig(body: JsonObject): ConfigUpdate {
   if (other !== undefined)
     throw new RegistryError(
       422,
-      `The setting ${other.slice(0, 100)} is not supported; there are compatibility and normalize.`,
+      `The setting ${other.slice(0, 100)} is not supported; expected compatibility or normalize.`,
     );
   if (normalize !== undefined && normalize !== null && typeof normalize !== "boolean")
     throw new RegistryError(422, '"normalize" must be true or false.');

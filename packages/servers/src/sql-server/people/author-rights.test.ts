@@ -73,7 +73,7 @@ async function untilState(person: SqlService, topic: string, wanted: RegExp): Pr
   while (!wanted.test((await queriesOf(person)).get(topic) ?? "")) await new Promise((next) => setTimeout(next, 20));
 }
 
-test("permissions decide what people see and do, and a query stops with its author's rights alone", async () => {
+test("ACLs control what users see and do, and a query stops only when its author loses permissions", async () => {
   const [anna, ben, server] = [signIn("anna"), signIn("ben"), signIn("server")];
   const over = (name: string) =>
     `CREATE STREAM ${name} (id VARCHAR KEY, cents INT) WITH (KAFKA_TOPIC='${name}', VALUE_FORMAT='JSON');`;

@@ -16,7 +16,7 @@ import { signInAt } from "./sign-in.ts";
 
 const users = { server: "1", anna: "über:2" };
 
-test("requests work in the name of who has signed in, and probes need no login", async (context) => {
+test("requests run as the logged-in user, and health probes need no login", async (context) => {
   await using node = await startNode({
     users,
     topics: { orders: 1, secrets: 1 },

@@ -157,7 +157,7 @@ for (const seed of seeds)
     assert.equal(folder.problem, "");
   });
 
-test("a running source reads the rest of a deleted file, and what is written to a rotated one", async () => {
+test("a running file source finishes a deleted file and reads lines appended to a rotated one", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -171,7 +171,7 @@ test("a running source reads the rest of a deleted file, and what is written to 
   assert.deepEqual(folder.values, ["one", "two", "three", "four", "five"]);
 });
 
-test("a replaced file with the same last bytes is read again, and a longer copy is continued", async () => {
+test("a replaced file with the same tail is read again, and a longer copy resumes at the offset", async () => {
   const last = "x".repeat(70);
   for (const isStopped of [false, true]) {
     for (const isInPlace of [false, true]) {
@@ -187,7 +187,7 @@ test("a replaced file with the same last bytes is read again, and a longer copy 
   }
 });
 
-test("a file that an editor saves with a backup is continued", async () => {
+test("the file source resumes at its offset after an editor saves the file with a backup", async () => {
   await using folder = new Folder("notes.txt");
   folder.write("notes.txt", "one\n");
   await folder.poll();
@@ -197,7 +197,7 @@ test("a file that an editor saves with a backup is continued", async () => {
   assert.deepEqual(folder.values, ["one", "two"]);
 });
 
-test("offsets without an id and a checksum are continued, also in a file that was rotated since", async () => {
+test("the file source resumes from legacy offsets without a file id or checksum, even after rotation", async () => {
   // The first is Kafka's; the second is that of the last release.
   for (const offset of [{ position: 4 }, { position: 4, tail: "2c8b08da5ce60398" }]) {
     await using folder = new Folder("app.log");
@@ -221,7 +221,7 @@ test("a file that was rotated and compressed while the source was stopped is rep
   assert.match(folder.problem, /Lines after byte 4 .* app\.log\.1\.gz/);
 });
 
-test("lines that a stopped source cannot find are reported, also after another restart", async () => {
+test("lines lost while the file source was stopped are reported, even after another restart", async () => {
   const cases: readonly (readonly [change: (folder: Folder) => void, expected: RegExp])[] = [
     [(folder) => fs.rmSync(folder.pathOf("app.log")), /deleted or moved while .* after byte 4/],
     [(folder) => folder.replace("app.log", "other\n"), /replaced or truncated while .* after byte 4/],
@@ -242,7 +242,7 @@ test("lines that a stopped source cannot find are reported, also after another r
   }
 });
 
-test("a file that a running source has read to its end is deleted without a report", async () => {
+test("deleting a fully read file is not reported as data loss", async () => {
   await using folder = new Folder("*.txt");
   for (const name of ["a.txt", "b.txt"]) folder.write(name, "one\n");
   await folder.poll();
@@ -253,7 +253,7 @@ test("a file that a running source has read to its end is deleted without a repo
   assert.equal(folder.problem, "");
 });
 
-test("a stop before the end of a replaced file is reported", async () => {
+test("stopping the source before it finishes a replaced file is reported as data loss", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -279,7 +279,7 @@ test("copytruncate is reported if its copy is shorter than what was read, or if 
   }
 });
 
-test("two rotations to names such as app-1.log are followed after a stop", async () => {
+test("after a restart, the file source follows two rotations to names such as app-1.log", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -293,7 +293,7 @@ test("two rotations to names such as app-1.log are followed after a stop", async
   assert.deepEqual([folder.values, folder.problem], [["one", "two", "three", "four"], ""]);
 });
 
-test("a file that is renamed to a name of another task is reported", async () => {
+test("renaming a file so that it belongs to another task is reported", async () => {
   await using folder = new Folder("*.txt", { tasks: 2 });
   const [first = {}] = partsOf(2);
   const other = ["b.txt", "c.txt", "d.txt", "e.txt"].find((name) => isOwn(name, first) !== isOwn("a.txt", first));
@@ -314,7 +314,7 @@ test("a large file that is overwritten by a longer one with the same tail is rea
   assert(folder.values.includes("99"));
 });
 
-test("the last line of a log that never grows is read after five minutes", async () => {
+test("an unterminated last line of a log that never grows is read after five minutes", async () => {
   await using folder = new Folder("old.log");
   folder.write("old.log", "one\ntwo");
   await folder.poll();
@@ -322,7 +322,7 @@ test("the last line of a log that never grows is read after five minutes", async
   assert.deepEqual(folder.values, ["one", "two"]);
 });
 
-test("a line whose writer pauses stays one record in a log and in a file that grows", async () => {
+test("a line stays one record if its writer pauses in the middle, in a log or a growing file", async () => {
   const cases = [
     ["app.log", "", "price=12", "99.50\n", "price=1299.50"],
     ["out.txt", "\n", "price=12", "99.50\n", "price=1299.50"],
@@ -342,7 +342,7 @@ test("a line whose writer pauses stays one record in a log and in a file that gr
   }
 });
 
-test("a last line that was read without its line break is reported if it is continued", async () => {
+test("appending to an unterminated line that was already read is reported", async () => {
   await using folder = new Folder("app.log", { lastLine: "read" });
   for (const text of ["one", "\ntw", "o\n"]) {
     assert.equal(folder.problem, "");

@@ -30,7 +30,7 @@ function textOf(acl: Acl): string {
   return [permissionType, principal.slice(5), operation, resourceType, patternType, resourceName].join(" ");
 }
 
-test("ACLs are copied with the denials that cover them, and revoked ones are deleted after a restart", async () => {
+test("ACLs are mirrored with the DENY entries that cover them, and revoked ACLs are deleted after a restart", async () => {
   await using clusters = await openTwoClusters(() => startNode({ properties: authorizer }));
   const [source, target] = [clusters.source.admin(), clusters.target.kafka.admin()];
   await source.topics.create([{ name: "orders" }]);

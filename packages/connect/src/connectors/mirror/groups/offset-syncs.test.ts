@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { OffsetSyncs } from "./offset-syncs.ts";
 
-test("a group that continues misses no record, and within a run gets none again", () => {
+test("translated group offsets skip no record, and repeat none within a contiguous range", () => {
   const steps = fc.array(fc.record({ gap: fc.nat(2), markers: fc.nat(2), length: fc.integer({ min: 1, max: 4 }) }), {
     minLength: 1,
     maxLength: 20,
@@ -48,11 +48,11 @@ function withRuns(syncs: OffsetSyncs, count: number): OffsetSyncs {
   return syncs;
 }
 
-test("an offset far behind the copy is translated exactly", () => {
+test("an offset far behind the mirror's position is translated exactly", () => {
   assert.equal(withRuns(new OffsetSyncs(), 20_000).translate({ topic: "t", partition: 0 }, 70_155), 7015 * 11 + 5);
 });
 
-test("beyond the limit of runs, old offsets are as exact as new ones, and no record is skipped", () => {
+test("beyond the limit of stored ranges, old offsets translate as exactly as new ones and skip no record", () => {
   const syncs = withRuns(new OffsetSyncs(1000), 20_000);
   for (let offset = 0; offset < 200_000; offset += 777) {
     const repeated = offset + Math.floor(offset / 10) - (syncs.translate({ topic: "t", partition: 0 }, offset) ?? -1e9);
@@ -60,7 +60,7 @@ test("beyond the limit of runs, old offsets are as exact as new ones, and no rec
   }
 });
 
-test("syncs of a deleted topic are not used for a new one, in either cluster", () => {
+test("offset syncs of a deleted topic are not used for a recreated topic, in either cluster", () => {
   const syncs = new OffsetSyncs();
   const synced = { topic: "t", partition: 0, topicId: "a", targetTopicId: "b" };
   syncs.add({ ...synced, since: 0, upstream: 4, downstream: 4 });

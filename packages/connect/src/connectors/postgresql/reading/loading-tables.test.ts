@@ -18,7 +18,7 @@ function restarted(): LoadingTables {
   return loading;
 }
 
-test("a restarted snapshot writes all deletions of a table with a key, and skips rows that have changed since", () => {
+test("a restarted snapshot emits all deletes of a keyed table and skips rows that have changed since", () => {
   const loading = restarted();
   assert.deepEqual(loading.admit({ shape: keyed, change, transactionId: 99 }, records), records);
   assert.equal(loading.isOutdated(keyed, ["7"]), false);
@@ -26,7 +26,7 @@ test("a restarted snapshot writes all deletions of a table with a key, and skips
   assert.deepEqual([loading.isOutdated(keyed, ["7"]), loading.isOutdated(keyed, ["8"])], [true, false]);
 });
 
-test("changes of a table without a key follow its rows, unless the snapshot contains them", () => {
+test("changes of a keyless table are emitted after its snapshot rows, unless the snapshot contains them", () => {
   const loading = restarted();
   for (const transactionId of [99, 100])
     assert.deepEqual(loading.admit({ shape: keyless, change, transactionId }, records), []);

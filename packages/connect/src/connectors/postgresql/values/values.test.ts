@@ -39,7 +39,7 @@ function read(name: string, text: string, modes = debezium, modifier = -1): unkn
 
 const numeric = (precision: number, scale: number): number => ((precision << 16) | scale) + 4;
 
-test("each type has Debezium's value", () => {
+test("each PostgreSQL type decodes to the same value as in Debezium", () => {
   const rows: readonly (readonly [string, string, unknown, number?])[] = [
     ["int8", "9007199254740993", 9007199254740993n],
     ["int8", "42", 42],
@@ -83,7 +83,7 @@ test("each type has Debezium's value", () => {
   }
 });
 
-test("a number without a scale brings its own, in two's complement", () => {
+test("a numeric without a declared scale is encoded with its own scale, in two's complement", () => {
   const bytes = (text: string) => {
     const { scale, value } = read("numeric", text) as { scale: number; value: Buffer };
     return [scale, value.toString("hex")];
@@ -96,7 +96,7 @@ test("a number without a scale brings its own, in two's complement", () => {
   assert.deepEqual(bytes("0"), [0, "00"]);
 });
 
-test("people can read the values of samsa connect add", () => {
+test("the defaults of samsa connect add produce human-readable values", () => {
   assert.equal(read("numeric", "12.30", readable, numeric(10, 2)), "12.30");
   assert.equal(read("date", "2026-12-20", readable), "2026-12-20Z");
   assert.equal(read("date", "0044-03-15 BC", readable), "-0043-03-15Z");
@@ -106,12 +106,12 @@ test("people can read the values of samsa connect add", () => {
   assert.equal(read("bytea", "\\xdeadbeef", readable), "deadbeef");
 });
 
-test("types without a counterpart are left out", () => {
+test("columns of unsupported types are omitted", () => {
   assert.equal(codecOfType(type("polygon"), -1, debezium), undefined);
   assert.equal(codecOfType(type("polygon[]"), -1, debezium), undefined);
 });
 
-test("a varbit keeps its leading zeros as a string, and names their loss as bytes", () => {
+test("a varbit keeps its leading zeros as a string, and their loss is reported in bytes mode", () => {
   assert.deepEqual(read("varbit[]", '{0011,""}', { ...debezium, "varbit.handling.mode": "string" }), ["0011", ""]);
   const isLost = (name: string, text: string, modifier = -1): boolean =>
     codecOfType(type(name), modifier, debezium)?.lossOf?.(text) !== undefined;
@@ -157,7 +157,7 @@ test("in every mode, the type of a column decodes its JSON to the same value", (
     }
 });
 
-test("a value without a counterpart in its schema is a misfit, also in an array", () => {
+test("a value that its schema cannot represent is rejected, also inside an array", () => {
   const misfitOf = (name: string, text: string, modes = debezium, modifier = -1) =>
     codecOfType(type(name), modifier, modes)?.misfitOf?.(text) ?? "fits";
   assert.match(misfitOf("numeric", "NaN", debezium, numeric(10, 2)), /^NaN, .*decimal.handling.mode=string/);
