@@ -6,9 +6,9 @@ import {
   sourceSettings,
 } from "../../packages/connect/src/configuration/common-settings.ts";
 import { creationDefaults } from "../../packages/connect/src/configuration/new-connectors.ts";
-import { ownDefaults } from "../../packages/connect/src/configuration/own-defaults.ts";
 import type { ConnectorPlugin } from "../../packages/connect/src/configuration/plugins.ts";
 import { definitionOf, isRequired } from "../../packages/connect/src/configuration/read-settings.ts";
+import { samsaDefaults } from "../../packages/connect/src/configuration/samsa-defaults.ts";
 import type { SettingDefinitions, SettingRules } from "../../packages/connect/src/connector/settings.ts";
 import { builtInConnectors } from "../../packages/connect/src/connectors/built-in.ts";
 import { headerConverters } from "../../packages/connect/src/converters/index.ts";
@@ -84,7 +84,7 @@ async function loaded(plugin: ConnectorPlugin): Promise<Plugin> {
   return {
     ...connector,
     names: [plugin.name, ...plugin.replaces],
-    defaults: { ...ownDefaults(plugin, connector.config, "NAME"), ...creationDefaults(plugin.name) },
+    defaults: { ...samsaDefaults(plugin, connector.config, "NAME"), ...creationDefaults(plugin.name) },
     note: `It is a ${plugin.type}.`,
   };
 }

@@ -17,7 +17,7 @@ const printers: readonly (readonly [files: RegExp, commands: readonly string[]])
   [/registry-server\/(command|open)/, ["registry"]],
   [/sql-server\/command/, ["sql server"]],
   [/connect-server\/command/, ["connect worker"]],
-  [/connect-server\/(allowed|own-connectors)|^connect\//, ["start", "connect worker"]],
+  [/connect-server\/(allowed|custom-connectors)|^connect\//, ["start", "connect worker"]],
   [/server-setup\/|api-server/, ["registry", "sql server", "connect worker"]],
   [/^servers\//, ["start"]],
   [/with-table/, ["topics"]],

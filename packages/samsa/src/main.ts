@@ -5,9 +5,9 @@
  * are set later (engine-flags.ts).
  */
 import { availableParallelism } from "node:os";
-import { endBySignalsAsProcessOne } from "@samsa/servers/process-one";
+import { exitOnSignalsAsPid1 } from "@samsa/servers/process-one";
 
-endBySignalsAsProcessOne();
+exitOnSignalsAsPid1();
 process.title = "samsa";
 // Half of the threads read, a quarter decompress, and the rest is reserved for writes and syncs
 // (packages/env/src/real/thread-pool.ts). Eight is the smallest number that gives each group more than one.

@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { Registry } from "@samsa/registry";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
-import { createRegistryServer, signInAt } from "@samsa/servers/registry";
+import { createAuthenticator, createRegistryServer } from "@samsa/servers/registry";
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 
 test("consume decodes values by their registry schemas without losing digits", async (context) => {
   await using node = await startNode({ topics: { orders: 1 } });
   await using registry = await openTestRegistry(new FakeSchemasTopic());
-  const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
+  const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
   context.after(() => server.close());
   const url = await server.listen({ host: "127.0.0.1", port: 0 });
   const fields = [
@@ -62,7 +62,7 @@ test("consume decodes values by their registry schemas without losing digits", a
 test("produce encodes JSON lines with the topic's latest schemas, and consume prints the same lines", async (context) => {
   await using node = await startNode({ topics: { orders: 1, sales: 1 } });
   await using registry = await openTestRegistry(new FakeSchemasTopic());
-  const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
+  const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
   context.after(() => server.close());
   const url = await server.listen({ host: "127.0.0.1", port: 0 });
   const schemas = new Registry({ url });

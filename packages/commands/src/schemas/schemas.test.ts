@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { messageOf } from "@samsa/env";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
-import { createRegistryServer, signInAt } from "@samsa/servers/registry";
+import { createAuthenticator, createRegistryServer } from "@samsa/servers/registry";
 import { Command } from "commander";
 import { addClusterCommands } from "../cluster-commands.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -19,7 +19,7 @@ const id = '{"name": "id", "type": "long"}';
 test("schemas are registered from files, checked, shown and deleted", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-schemas-"));
   await using registry = await openTestRegistry(new FakeSchemasTopic());
-  const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
+  const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
   context.after(() => {
     rmSync(directory, { recursive: true });
     return server.close();

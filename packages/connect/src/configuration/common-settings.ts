@@ -1,6 +1,6 @@
 /** The settings that every connector has, with Kafka Connect's names and defaults. */
 import type { SettingDefinitions } from "../connector/index.ts";
-import { wrongPattern } from "../transforms/patterns.ts";
+import { patternError } from "../transforms/patterns.ts";
 
 export const commonSettings = {
   name: { type: "string", importance: "high", group: "Common", doc: "The name of the connector." },
@@ -158,7 +158,7 @@ export const sinkSettings = {
     importance: "high",
     group: "Common",
     doc: "Instead of topics: an expression that matches their whole names, in the syntax of RE2.",
-    check: wrongPattern,
+    check: patternError,
   },
 } as const satisfies SettingDefinitions;
 

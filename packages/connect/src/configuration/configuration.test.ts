@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { builtInConnectors } from "../connectors/built-in.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import { type ConnectorConfiguration, readConfiguration } from "./connector-configuration.ts";
 import { withoutSecrets } from "./hidden-secrets.ts";
 import { readsDeadLetters, withCreationDefaults } from "./new-connectors.ts";
@@ -17,11 +17,11 @@ const context = {
   world: createRealWorld({ logger: silentLogger }),
 };
 const http = { name: "out", "connector.class": "http", topics: "orders", url: "http://127.0.0.1:1/" };
-const read = (more: Texts): Promise<ConnectorConfiguration> => readConfiguration({ ...http, ...more }, context);
-const refused = async (more: Texts): Promise<string[]> => (await read(more)).mistakes.map(({ setting }) => setting);
+const read = (more: StringMap): Promise<ConnectorConfiguration> => readConfiguration({ ...http, ...more }, context);
+const refused = async (more: StringMap): Promise<string[]> => (await read(more)).errors.map(({ setting }) => setting);
 
 test("comments, plugin versions and other converters' settings are accepted; misspelled keys are rejected", async () => {
-  const accepted: readonly Texts[] = [
+  const accepted: readonly StringMap[] = [
     { _comment: "why", "//": "why" },
     { "connector.plugin.version": "1.0", "value.converter": "json", "value.converter.plugin.version": "4.3.1" },
     { "key.converter": "org.apache.kafka.connect.storage.StringConverter", "key.converter.schemas.enable": "false" },
@@ -40,17 +40,17 @@ test("comments, plugin versions and other converters' settings are accepted; mis
 test("topic.creation.default.* accepts only topic configs", async () => {
   const source = { name: "in", "connector.class": "file-source", file: "a.txt", topic: "a" };
   const more = { "topic.creation.default.cleanup.policy": "compact", "topic.creation.default.partition": "3" };
-  const { newTopicConfigs, mistakes } = await readConfiguration({ ...source, ...more }, context);
+  const { newTopicConfigs, errors } = await readConfiguration({ ...source, ...more }, context);
   assert.deepEqual(newTopicConfigs, { "cleanup.policy": "compact" });
   assert.deepEqual(
-    mistakes.map(({ setting }) => setting),
+    errors.map(({ setting }) => setting),
     ["topic.creation.default.partition"],
   );
 });
 
 test("a new sink that would consume its own dead letter queue is rejected, as is an invalid topics.regex", async () => {
   const letters = { "errors.deadletterqueue.topic.name": "dead", "errors.tolerance": "all" };
-  const looping = async (config: Texts) =>
+  const looping = async (config: StringMap) =>
     readsDeadLetters((await read(config)).framework).map(({ setting }) => setting);
   assert.deepEqual(await looping({ ...letters, topics: "dead", "errors.tolerance": "none" }), []);
   assert.deepEqual(await looping(letters), []);
@@ -58,8 +58,8 @@ test("a new sink that would consume its own dead letter queue is rejected, as is
   assert.deepEqual(await looping({ ...letters, topics: "", "topics.regex": "d.*" }), ["topics.regex"]);
   assert.deepEqual(await looping({ ...letters, topics: "", "topics.regex": "o.*" }), []);
   assert.deepEqual(await refused({ ...letters, topics: "orders,dead" }), [], "a stored one continues");
-  const { mistakes } = await read({ ...letters, topics: "", "topics.regex": "(?!dead).*" });
-  assert.match(mistakes.map(({ message }) => message).join(), /RE2, which has no lookaround/);
+  const { errors } = await read({ ...letters, topics: "", "topics.regex": "(?!dead).*" });
+  assert.match(errors.map(({ message }) => message).join(), /RE2, which has no lookaround/);
 });
 
 test("defaults that affect records are stored with new connectors and do not apply to existing ones", async () => {

@@ -3,7 +3,7 @@ import type { World } from "@samsa/env";
 import { ConnectError, reasonOf } from "../connect-error.ts";
 import type {
   SettingDefinitions,
-  SettingMistake,
+  SettingError,
   SettingRules,
   Settings,
   SinkConnector,
@@ -17,16 +17,16 @@ import {
   plainConverter,
   simpleHeaderConverter,
 } from "../converters/index.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import type { Transform } from "../transforms/index.ts";
 import { commonSettings, overrides, sinkSettings, sourceSettings } from "./common-settings.ts";
-import { type Hide, secretHider } from "./hidden-secrets.ts";
+import { createSecretMasker, type SecretMasker } from "./hidden-secrets.ts";
 import { didYouMean } from "./nearest-name.ts";
 import { newTopicSettings } from "./new-topics.ts";
-import { withOwnDefaults } from "./own-defaults.ts";
 import { type ConnectorPlugin, findPlugin, type Plugins } from "./plugins.ts";
-import { type GivenSettings, readSettings } from "./read-settings.ts";
+import { type RawSettings, readSettings } from "./read-settings.ts";
 import { recordChain } from "./record-chain.ts";
+import { withSamsaDefaults } from "./samsa-defaults.ts";
 import { resolveSecrets, type Secrets } from "./secrets.ts";
 
 const frameworkSettings = { ...commonSettings, ...sourceSettings, ...sinkSettings, ...overrides };
@@ -41,7 +41,7 @@ export interface Converters {
 export interface ConnectorConfiguration {
   readonly plugin: ConnectorPlugin;
   readonly connector: SourceConnector | SinkConnector;
-  readonly written: Texts;
+  readonly written: StringMap;
   /** Only valid, as everything below, if there are no mistakes. */
   readonly framework: FrameworkSettings;
   /** The connector's own settings. */
@@ -49,12 +49,12 @@ export interface ConnectorConfiguration {
   readonly converters: Converters;
   readonly transform: Transform;
   /** The settings of topics that a source creates. */
-  readonly newTopicConfigs: Texts;
-  readonly mistakes: readonly SettingMistake[];
+  readonly newTopicConfigs: StringMap;
+  readonly errors: readonly SettingError[];
   /** Settings that change nothing here, for the log. */
   readonly ignored: readonly string[];
   /** Replaces the secrets in a message. */
-  readonly hide: Hide;
+  readonly hide: SecretMasker;
   /** Everything that can be set, in the order in which it is shown. */
   readonly definitions: SettingDefinitions;
 }
@@ -63,45 +63,45 @@ export interface ConfigurationContext {
   readonly plugins: Plugins;
   readonly secrets: Secrets;
   /** `key.converter`, `value.converter` and theirs, for connectors that set none. */
-  readonly defaults: Texts;
+  readonly defaults: StringMap;
   /** The settings of converters for the worker's own registry. They apply where `schema.registry.url` is not set. */
-  readonly registry?: Texts | undefined;
+  readonly registry?: StringMap | undefined;
   readonly world: World;
 }
 
 /** Rejects with ConnectError if there is no such connector. */
 export async function readConfiguration(
-  stored: Texts,
-  { plugins, secrets, defaults: usual, registry, world }: ConfigurationContext,
+  stored: StringMap,
+  { plugins, secrets, defaults: defaultValue, registry, world }: ConfigurationContext,
 ): Promise<ConnectorConfiguration> {
   const { plugin, connector } = await loadConnector(plugins, stored["connector.class"] ?? "");
-  const written = withOwnDefaults(stored, plugin, connector.config);
-  const defaults = connector.copiesBytes === true ? {} : usual;
+  const written = withSamsaDefaults(stored, plugin, connector.config);
+  const defaults = connector.copiesBytes === true ? {} : defaultValue;
   const resolved = await resolveSecrets(written, secrets);
-  const given: GivenSettings = { written, texts: resolved.texts };
-  const mistakes = [...resolved.mistakes];
+  const given: RawSettings = { written, texts: resolved.texts };
+  const errors = [...resolved.errors];
   const ofType = plugin.type === "source" ? sourceSettings : sinkSettings;
   const framework = readSettings(frameworkSettings, given);
   const own = readSettings(connector.config, given);
-  mistakes.push(...framework.mistakes, ...own.mistakes);
-  if (plugin.type === "source") mistakes.push(...wrongNames("topic", own.values.topic));
-  else if (!framework.mistakes.some(({ setting }) => setting === "topics.regex"))
-    mistakes.push(...wrongTopics(framework.values));
-  mistakes.push(...wrongNames(deadLetterTopic, framework.values[deadLetterTopic]));
+  errors.push(...framework.errors, ...own.errors);
+  if (plugin.type === "source") errors.push(...wrongNames("topic", own.values.topic));
+  else if (!framework.errors.some(({ setting }) => setting === "topics.regex"))
+    errors.push(...wrongTopics(framework.values));
+  errors.push(...wrongNames(deadLetterTopic, framework.values[deadLetterTopic]));
   const chain = recordChain(framework.values, given, () => world.clock.nowMs());
-  mistakes.push(...chain.mistakes);
+  errors.push(...chain.errors);
   const used: Record<string, SettingDefinitions[string]> = {};
   const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];
-  const converter = (setting: string, available: readonly ConverterPlugin[], usual: Converter): Converter => {
+  const converter = (setting: string, available: readonly ConverterPlugin[], defaultValue: Converter): Converter => {
     const found = converterIn(setting, available, given, { defaults, registry, world });
-    if (found === undefined) return usual;
+    if (found === undefined) return defaultValue;
     for (const [name, definition] of Object.entries(found.definitions)) used[`${setting}.${name}`] = definition;
     rules.push(rulesBehind(`${setting}.`, found.rules));
     // Kafka ignores what is left of another converter, such as schemas.enable. A misspelt name is still refused.
     const ofOthers = available.flatMap(({ config }) => Object.keys(config));
     if (given.texts[setting] !== undefined) rules.push(rulesBehind(`${setting}.`, { ignored: ofOthers }));
-    mistakes.push(...found.mistakes);
-    return found.converter ?? usual;
+    errors.push(...found.errors);
+    return found.converter ?? defaultValue;
   };
   const made: Converters = {
     key: converter("key.converter", converters, plainConverter),
@@ -123,8 +123,8 @@ export async function readConfiguration(
     ...overrides,
   };
   const others = otherSettings(written, definitions, rules);
-  mistakes.push(...others.mistakes);
-  const hide = secretHider(resolved.texts, definitions, resolved.used);
+  errors.push(...others.errors);
+  const hide = createSecretMasker(resolved.texts, definitions, resolved.used);
   // The names of transforms and predicates may come from a secret, and are a part of their settings' names.
   const shown = (setting: string): string =>
     Object.hasOwn(chain.definitions, setting) && !Object.hasOwn(written, setting) ? hide(setting) : setting;
@@ -137,7 +137,7 @@ export async function readConfiguration(
     converters: made,
     transform: chain.apply,
     newTopicConfigs: newTopics.configs,
-    mistakes: onceEach(mistakes.map(({ setting, message }) => ({ setting: shown(setting), message: hide(message) }))),
+    errors: onceEach(errors.map(({ setting, message }) => ({ setting: shown(setting), message: hide(message) }))),
     ignored: others.ignored,
     hide,
     definitions: Object.fromEntries(Object.entries(definitions).map(([setting, each]) => [shown(setting), each])),
@@ -158,14 +158,14 @@ interface FoundConverter {
   /** Those that this connector may set. */
   readonly definitions: SettingDefinitions;
   readonly rules?: SettingRules | undefined;
-  readonly mistakes: readonly SettingMistake[];
+  readonly errors: readonly SettingError[];
 }
 
 /** The worker's converter, with its settings, applies only to connectors without their own. */
 function converterIn(
   setting: string,
   available: readonly ConverterPlugin[],
-  given: GivenSettings,
+  given: RawSettings,
   { defaults, registry, world }: Pick<ConfigurationContext, "defaults" | "registry" | "world">,
 ): FoundConverter | undefined {
   const isOwn = given.texts[setting] !== undefined;
@@ -181,25 +181,25 @@ function converterIn(
         available.flatMap((each) => each.names),
       ) || ` Valid names are ${names.join(", ")}.`;
     const message = `There is no converter ${written.slice(0, 200)}.${hint}`;
-    return { converter: undefined, definitions: {}, mistakes: [{ setting, message }] };
+    return { converter: undefined, definitions: {}, errors: [{ setting, message }] };
   }
-  const { values, mistakes } = readSettings(
+  const { values, errors } = readSettings(
     plugin.config,
     withRegistry(settings, `${setting}.`, registry),
     `${setting}.`,
   );
   const found = isOwn ? { definitions: plugin.config, rules: plugin.rules } : { definitions: {} };
-  if (mistakes.length > 0) return { ...found, converter: undefined, mistakes };
+  if (errors.length > 0) return { ...found, converter: undefined, errors };
   try {
     const converter = plugin.create(values, { isKey: setting === "key.converter", world });
-    return { ...found, converter, mistakes };
+    return { ...found, converter, errors };
   } catch (error) {
-    return { ...found, converter: undefined, mistakes: [{ setting, message: reasonOf(error) }] };
+    return { ...found, converter: undefined, errors: [{ setting, message: reasonOf(error) }] };
   }
 }
 
 /** The registry's address and its login only apply together, so the login is never sent to a user's address. */
-function withRegistry(settings: GivenSettings, prefix: string, registry: Texts | undefined): GivenSettings {
+function withRegistry(settings: RawSettings, prefix: string, registry: StringMap | undefined): RawSettings {
   if (registry === undefined || settings.written[`${prefix}schema.registry.url`] !== undefined) return settings;
   const added = Object.fromEntries(Object.entries(registry).map(([name, value]) => [prefix + name, value]));
   return { written: { ...settings.written, ...added }, texts: { ...settings.texts, ...added } };
@@ -219,7 +219,7 @@ function rulesBehind(prefix: string, { ignored = [], refused = {} }: SettingRule
   };
 }
 
-function wrongTopics({ topics, "topics.regex": regex }: FrameworkSettings): SettingMistake[] {
+function wrongTopics({ topics, "topics.regex": regex }: FrameworkSettings): SettingError[] {
   if (topics.length > 0 && regex !== "")
     return [{ setting: "topics.regex", message: "Only one of topics and topics.regex may be set." }];
   if (topics.length === 0 && regex === "")
@@ -230,18 +230,18 @@ function wrongTopics({ topics, "topics.regex": regex }: FrameworkSettings): Sett
 const deadLetterTopic = "errors.deadletterqueue.topic.name";
 
 /** `topic`: not a text if there is none. */
-function wrongNames(setting: string, topic: unknown): SettingMistake[] {
+function wrongNames(setting: string, topic: unknown): SettingError[] {
   if (typeof topic !== "string" || topic === "" || /^(?!\.{1,2}$)[\w.-]{1,249}$/.test(topic)) return [];
   const message = `${topic.slice(0, 300)} is not a valid topic name: expected up to 249 letters, digits, dots, - and _.`;
   return [{ setting, message }];
 }
 
 /** Settings that nobody reads: each is a mistake, unless the connector takes it from the one that it replaces. */
-function otherSettings(written: Texts, definitions: SettingDefinitions, rules: readonly SettingRules[]) {
+function otherSettings(written: StringMap, definitions: SettingDefinitions, rules: readonly SettingRules[]) {
   const ignored = rules.flatMap((each) => each.ignored ?? []);
   const refused = rules.flatMap((each) => Object.entries(each.refused ?? {}));
   const accepted = new Map(rules.flatMap((each) => Object.entries(each.refusedUnless ?? {})));
-  const mistakes: SettingMistake[] = [];
+  const errors: SettingError[] = [];
   const passedOver: string[] = [];
   for (const setting of Object.keys(written)) {
     if (Object.hasOwn(definitions, setting)) continue;
@@ -249,18 +249,18 @@ function otherSettings(written: Texts, definitions: SettingDefinitions, rules: r
     const [, converter] = /^((?:key|value|header)\.converter)\./.exec(setting) ?? [];
     const only = accepted.get(setting);
     if (only !== undefined && only.toLowerCase() === written[setting]?.trim().toLowerCase()) passedOver.push(setting);
-    else if (reason !== undefined) mistakes.push({ setting, message: reason });
-    else if (only !== undefined) mistakes.push({ setting, message: `Only the value "${only}" is supported.` });
+    else if (reason !== undefined) errors.push({ setting, message: reason });
+    else if (only !== undefined) errors.push({ setting, message: `Only the value "${only}" is supported.` });
     else if (ignored.some((pattern) => isLike(setting, pattern))) passedOver.push(setting);
     else if (converter !== undefined && written[converter] === undefined)
       // Kafka Connect passes over it, too: the worker's converter has settings of its own.
       passedOver.push(`${setting} (without ${converter})`);
     else {
       const hint = didYouMean(setting, [...Object.keys(definitions), ...ignored.filter((each) => each.length > 3)]);
-      mistakes.push({ setting, message: `There is no such setting.${hint}` });
+      errors.push({ setting, message: `There is no such setting.${hint}` });
     }
   }
-  return { mistakes, ignored: passedOver };
+  return { errors, ignored: passedOver };
 }
 
 /** A pattern may end with `*`. */
@@ -268,9 +268,9 @@ function isLike(setting: string, pattern: string): boolean {
   return pattern.endsWith("*") ? setting.startsWith(pattern.slice(0, -1)) : setting === pattern;
 }
 
-function onceEach(mistakes: readonly SettingMistake[]): readonly SettingMistake[] {
+function onceEach(errors: readonly SettingError[]): readonly SettingError[] {
   const seen = new Set<string>();
-  return mistakes.filter(({ setting, message }) => {
+  return errors.filter(({ setting, message }) => {
     const key = `${setting} ${message}`;
     return !seen.has(key) && seen.add(key);
   });

@@ -1,12 +1,12 @@
 /** Settings as Kafka Connect's REST API describes them, for forms. */
-import type { SettingDefinitions, SettingMistake } from "../connector/index.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { SettingDefinitions, SettingError } from "../connector/index.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import { commonSettings, sinkSettings, sourceSettings } from "./common-settings.ts";
 import type { ConnectorConfiguration } from "./connector-configuration.ts";
 import { creationDefaults } from "./new-connectors.ts";
-import { ownDefaults } from "./own-defaults.ts";
 import type { Plugins } from "./plugins.ts";
 import { definitionOf, isRequired } from "./read-settings.ts";
+import { samsaDefaults } from "./samsa-defaults.ts";
 
 export interface DescribedSetting {
   readonly name: string;
@@ -26,14 +26,14 @@ function describeSettings(definitions: SettingDefinitions): DescribedSetting[] {
   const orders = new Map<string, number>();
   return Object.entries(definitions).map(([name, defined]) => {
     const definition = definitionOf(defined);
-    const { type, default: usual, importance = "high", doc = "", group } = definition;
+    const { type, default: defaultValue, importance = "high", doc = "", group } = definition;
     const order = (orders.get(group ?? "") ?? 0) + 1;
     orders.set(group ?? "", order);
     return {
       name,
       type: type.toUpperCase(),
       required: isRequired(definition),
-      default_value: usual === undefined ? null : String(usual),
+      default_value: defaultValue === undefined ? null : String(defaultValue),
       importance: importance.toUpperCase(),
       documentation: doc,
       group: group ?? null,
@@ -59,7 +59,7 @@ export async function describePlugin(plugins: Plugins, written: string): Promise
     ...config,
   });
   const defaults =
-    written === plugin.name ? { ...ownDefaults(plugin, config, "NAME"), ...creationDefaults(written) } : {};
+    written === plugin.name ? { ...samsaDefaults(plugin, config, "NAME"), ...creationDefaults(written) } : {};
   return described.map((setting) => ({ ...setting, default_value: defaults[setting.name] ?? setting.default_value }));
 }
 
@@ -79,12 +79,12 @@ export interface Validation {
   }[];
 }
 
-/** `mistakes`: those of the configuration, and what the connector's own check has found. */
+/** `errors`: those of the configuration, and what the connector's own check has found. */
 export function describeValidation(
   { plugin, definitions, written }: ConnectorConfiguration,
-  mistakes: readonly SettingMistake[],
+  errors: readonly SettingError[],
 ): Validation {
-  const unknown = mistakes.map(({ setting }) => setting).filter((setting) => !Object.hasOwn(definitions, setting));
+  const unknown = errors.map(({ setting }) => setting).filter((setting) => !Object.hasOwn(definitions, setting));
   const all: SettingDefinitions = {
     ...definitions,
     ...Object.fromEntries(unknown.map((setting) => [setting, { type: "string", optional: true, importance: "low" }])),
@@ -92,11 +92,11 @@ export function describeValidation(
   const groups = Object.values(all).flatMap((definition) => definitionOf(definition).group ?? []);
   return {
     name: plugin.name,
-    error_count: mistakes.length,
+    error_count: errors.length,
     groups: [...new Set(groups)],
     configs: describeSettings(all).map((definition) => ({
       definition,
-      value: valueOfSetting(definition.name, all, written, mistakes),
+      value: valueOfSetting(definition.name, all, written, errors),
     })),
   };
 }
@@ -104,19 +104,19 @@ export function describeValidation(
 function valueOfSetting(
   name: string,
   definitions: SettingDefinitions,
-  written: Texts,
-  mistakes: readonly SettingMistake[],
+  written: StringMap,
+  errors: readonly SettingError[],
 ) {
-  const { default: usual, values = [] } = definitionOf(definitions[name] ?? "string");
+  const { default: defaultValue, values = [] } = definitionOf(definitions[name] ?? "string");
   return {
     name,
-    value: written[name] ?? (usual === undefined ? null : String(usual)),
+    value: written[name] ?? (defaultValue === undefined ? null : String(defaultValue)),
     recommended_values: values,
-    errors: mistakes.filter(({ setting }) => setting === name).map(messageOf),
+    errors: errors.filter(({ setting }) => setting === name).map(settingErrorText),
     visible: true,
   };
 }
 
-export function messageOf({ setting, message }: SettingMistake): string {
+export function settingErrorText({ setting, message }: SettingError): string {
   return `The '${setting}' value is invalid: ${message}`;
 }

@@ -2,10 +2,10 @@
 import type { Logger } from "@samsa/env";
 import { reasonOf } from "../connect-error.ts";
 import type { SettingDefinitions } from "../connector/index.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import { definitionOf } from "./read-settings.ts";
 
-export type Hide = (message: string) => string;
+export type SecretMasker = (message: string) => string;
 
 /** As Kafka shows a password. */
 const hidden = "[hidden]";
@@ -35,7 +35,7 @@ function isSecret(setting: string, definitions: SettingDefinitions): boolean {
   return type === "password" || (type === "string" && !value && hasSecretName(setting));
 }
 
-export function withoutSecrets(config: Texts, definitions: SettingDefinitions): Texts {
+export function withoutSecrets(config: StringMap, definitions: SettingDefinitions): StringMap {
   const shown = (setting: string, value: string): string => {
     if (value === "" || isReference(value)) return value;
     return isSecret(setting, definitions) ? hidden : value.replace(urlPassword, `$1${hidden}@`);
@@ -47,11 +47,11 @@ export function withoutSecrets(config: Texts, definitions: SettingDefinitions): 
  * Errors of other systems quote secrets, often only a part of a setting, or encoded. `resolved`: the reference of each
  * secret that the worker has inserted into `texts`.
  */
-export function secretHider(
-  texts: Texts,
+export function createSecretMasker(
+  texts: StringMap,
   definitions: SettingDefinitions,
   resolved: ReadonlyMap<string, string>,
-): Hide {
+): SecretMasker {
   const replacements = new Map<string, string>();
   const entries = Object.entries(texts);
   const publicValues = new Set(entries.flatMap(([setting, text]) => (isSecret(setting, definitions) ? [] : text)));
@@ -115,7 +115,7 @@ function formsOf(secret: string): readonly string[] {
 
 const fieldDepthMax = 8;
 
-export function hidingLogger(logger: Logger, hide: Hide): Logger {
+export function maskingLogger(logger: Logger, hide: SecretMasker): Logger {
   const shown = (value: unknown, depth: number): unknown => {
     if (typeof value === "string") return hide(value);
     if (typeof value !== "object" || value === null) return value;
@@ -134,7 +134,7 @@ export function hidingLogger(logger: Logger, hide: Hide): Logger {
     info: at("info"),
     warn: at("warn"),
     error: at("error"),
-    child: (name) => hidingLogger(logger.child(name), hide),
+    child: (name) => maskingLogger(logger.child(name), hide),
     get writesDebug() {
       return logger.writesDebug ?? false;
     },

@@ -50,7 +50,7 @@ function transformed(given: Case): unknown {
   const all = Object.entries({ ...given.settings, type: `org.apache.kafka.connect.transforms.${given.transform}` });
   const texts = Object.fromEntries(all.map(([name, text]) => [`transforms.it.${name}`, text]));
   const chain = recordChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, () => Date.UTC(2026, 0));
-  if (chain.mistakes.length > 0) return "refused";
+  if (chain.errors.length > 0) return "refused";
   const record = recordOf(given);
   const before = partsOf(record);
   const changed = chain.apply(record);
@@ -63,8 +63,8 @@ function transformed(given: Case): unknown {
 async function converted({ converter: name, settings = {}, value, bytes }: Case): Promise<unknown> {
   const plugin = findPlugin(headerConverters, `org.apache.kafka.connect.${name}`);
   assert(plugin !== undefined);
-  const { values, mistakes } = readSettings(plugin.config, { written: settings, texts: settings });
-  const converter = mistakes.length > 0 ? "error" : await attempt(() => plugin.create(values, { isKey: false, world }));
+  const { values, errors } = readSettings(plugin.config, { written: settings, texts: settings });
+  const converter = errors.length > 0 ? "error" : await attempt(() => plugin.create(values, { isKey: false, world }));
   if (converter === "error") return "refused";
   if (bytes !== undefined) return { value: written(await converter.fromBytes("", Buffer.from(bytes, "latin1"))) };
   return { bytes: (await converter.toBytes("", read(value)))?.toString("latin1") ?? null };

@@ -1,11 +1,11 @@
 /** Defaults and checks that apply only to connectors that are created now, so that stored ones continue unchanged. */
-import type { SettingMistake } from "../connector/index.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { SettingError } from "../connector/index.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import { patternOf } from "../transforms/patterns.ts";
 import type { FrameworkSettings } from "./connector-configuration.ts";
 
 /** With these, a copy equals its source. The Java classes do not get them. */
-const defaultsByClass: ReadonlyMap<string, Texts> = new Map([
+const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
   [
     "postgresql",
     {
@@ -22,12 +22,12 @@ const defaultsByClass: ReadonlyMap<string, Texts> = new Map([
 ]);
 
 /** Returns the defaults that are stored with a new connector's configuration. */
-export function creationDefaults(connectorClass: string | undefined): Texts {
+export function creationDefaults(connectorClass: string | undefined): StringMap {
   return defaultsByClass.get(connectorClass ?? "") ?? {};
 }
 
 /** `stored`: the configuration that is replaced, if there is one. The defaults that it has got remain. */
-export function withCreationDefaults(config: Texts, stored: Texts | undefined): Texts {
+export function withCreationDefaults(config: StringMap, stored: StringMap | undefined): StringMap {
   const missing = Object.entries(creationDefaults(config["connector.class"])).filter(
     ([setting, value]) => config[setting] === undefined && (stored === undefined || stored[setting] === value),
   );
@@ -35,7 +35,7 @@ export function withCreationDefaults(config: Texts, stored: Texts | undefined): 
 }
 
 /** Kafka refuses a sink that reads its own dead letters (KAFKA-9985). */
-export function readsDeadLetters(framework: FrameworkSettings): SettingMistake[] {
+export function readsDeadLetters(framework: FrameworkSettings): SettingError[] {
   const { topics, "topics.regex": regex, "errors.deadletterqueue.topic.name": letters } = framework;
   if (framework["errors.tolerance"].toLowerCase() !== "all") return [];
   if (letters === "" || !(regex === "" ? topics.includes(letters) : patternOf(regex).matches(letters))) return [];

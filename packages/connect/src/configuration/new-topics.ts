@@ -1,7 +1,7 @@
 /** `topic.creation.default.NAME` gives a setting to the topics that a source creates (KIP-158). */
 import { configKeys } from "@samsa/protocol/config-keys";
 import type { SettingDefinitions } from "../connector/index.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 
 const prefix = "topic.creation.default.";
 const topicKeys: ReadonlySet<string> = new Set(configKeys("topic").map(({ name }) => name));
@@ -14,7 +14,10 @@ const definition = {
 } as const;
 
 /** The broker validates the values, and the names of Samsa's own settings. */
-export function newTopicSettings(texts: Texts): { readonly configs: Texts; readonly definitions: SettingDefinitions } {
+export function newTopicSettings(texts: StringMap): {
+  readonly configs: StringMap;
+  readonly definitions: SettingDefinitions;
+} {
   const configs = Object.entries(texts)
     .filter(([setting]) => setting.startsWith(prefix))
     .map(([setting, value]) => [setting.slice(prefix.length), value] as const)

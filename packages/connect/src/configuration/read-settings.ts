@@ -1,24 +1,18 @@
 /** Texts into the values that a definition declares. All mistakes are reported at once. */
-import type {
-  SettingDefinition,
-  SettingDefinitions,
-  SettingMistake,
-  Settings,
-  SettingType,
-} from "../connector/index.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { SettingDefinition, SettingDefinitions, SettingError, Settings, SettingType } from "../connector/index.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import { didYouMean } from "./nearest-name.ts";
 
-export interface GivenSettings {
+export interface RawSettings {
   /** As the user has written them. Messages show only these, since `texts` has the secrets. */
-  readonly written: Texts;
-  readonly texts: Texts;
+  readonly written: StringMap;
+  readonly texts: StringMap;
 }
 
-export interface ReadSettings<Definitions extends SettingDefinitions> {
+export interface ParsedSettings<Definitions extends SettingDefinitions> {
   /** Only valid if there are no mistakes. */
   readonly values: Settings<Definitions>;
-  readonly mistakes: readonly SettingMistake[];
+  readonly errors: readonly SettingError[];
 }
 
 const safeMax = Number.MAX_SAFE_INTEGER;
@@ -28,31 +22,31 @@ export function definitionOf(definition: SettingDefinitions[string]): SettingDef
   return (typeof definition === "string" ? { type: definition } : definition) as SettingDefinition;
 }
 
-export function isRequired({ default: usual, optional }: SettingDefinition): boolean {
-  return usual === undefined && optional !== true;
+export function isRequired({ default: defaultValue, optional }: SettingDefinition): boolean {
+  return defaultValue === undefined && optional !== true;
 }
 
 /** `prefix`: before each name in the texts, such as `value.converter.`. */
 export function readSettings<const Definitions extends SettingDefinitions>(
   definitions: Definitions,
-  given: GivenSettings,
+  given: RawSettings,
   prefix = "",
-): ReadSettings<Definitions> {
-  const mistakes: SettingMistake[] = [];
+): ParsedSettings<Definitions> {
+  const errors: SettingError[] = [];
   const values = Object.entries(definitions).map(([name, defined]) => {
     const definition = definitionOf(defined);
     const setting = prefix + name;
     const text = given.texts[setting];
     if (text === undefined || (text === "" && definition.type !== "string")) {
-      if (isRequired(definition)) mistakes.push({ setting, message: "A value is required" });
+      if (isRequired(definition)) errors.push({ setting, message: "A value is required" });
       return [name, definition.default];
     }
     const shown = definition.type === "password" ? "The value" : (given.written[setting] ?? "").slice(0, 200);
     const { value, wrong } = valueIn(text, shown, definition);
-    if (wrong !== undefined) mistakes.push({ setting, message: wrong });
+    if (wrong !== undefined) errors.push({ setting, message: wrong });
     return [name, value];
   });
-  return { values: Object.fromEntries(values) as Settings<Definitions>, mistakes };
+  return { values: Object.fromEntries(values) as Settings<Definitions>, errors };
 }
 
 interface ReadValue {
@@ -65,8 +59,8 @@ function valueIn(text: string, shown: string, definition: SettingDefinition): Re
   const read = readers[type](text.trim(), text);
   if (read === undefined) return { wrong: `${shown} is not ${typeNames[type]}.` };
   if (values !== undefined) {
-    const wanted: readonly unknown[] = Array.isArray(read) ? read : [read];
-    for (const each of wanted) {
+    const requested: readonly unknown[] = Array.isArray(read) ? read : [read];
+    for (const each of requested) {
       const found = values.some((valid) => valid.toLowerCase() === String(each).toLowerCase());
       if (!found) return { wrong: `${shown} is not one of ${values.join(", ")}.${didYouMean(String(each), values)}` };
     }

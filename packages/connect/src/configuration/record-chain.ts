@@ -1,23 +1,23 @@
 /** The transforms of a connector, from the settings `transforms` and `predicates`. */
 
 import { reasonOf } from "../connect-error.ts";
-import type { SettingDefinitions, SettingMistake } from "../connector/index.ts";
+import type { SettingDefinitions, SettingError } from "../connector/index.ts";
 import {
   type ConnectRecord,
+  type KeyOrValue,
   type Predicate,
   predicates,
-  type Side,
   type Transform,
   type TransformPlugin,
   transforms,
 } from "../transforms/index.ts";
 import { didYouMean } from "./nearest-name.ts";
 import { findPlugin } from "./plugins.ts";
-import { type GivenSettings, readSettings } from "./read-settings.ts";
+import { type RawSettings, readSettings } from "./read-settings.ts";
 
 export interface RecordChain {
   readonly apply: Transform;
-  readonly mistakes: readonly SettingMistake[];
+  readonly errors: readonly SettingError[];
   /** The settings that belong to the transforms, with their full names. */
   readonly definitions: SettingDefinitions;
 }
@@ -44,7 +44,7 @@ function shortNames(plugins: readonly { readonly names: readonly string[] }[]): 
 
 interface Named {
   readonly plugin: TransformPlugin;
-  readonly side: Side;
+  readonly side: KeyOrValue;
 }
 
 /** `InsertField$Key`, or `InsertField.Key` where `$` needs quotes. Without a side it is that of the value. */
@@ -55,11 +55,11 @@ function transformNamed(written: string): Named | undefined {
 }
 
 export function recordChain(
-  wanted: { readonly transforms: readonly string[]; readonly predicates: readonly string[] },
-  given: GivenSettings,
+  requested: { readonly transforms: readonly string[]; readonly predicates: readonly string[] },
+  given: RawSettings,
   nowMs: () => number,
 ): RecordChain {
-  const mistakes: SettingMistake[] = [];
+  const errors: SettingError[] = [];
   const definitions: Record<string, SettingDefinitions[string]> = {};
   const declare = (prefix: string, config: SettingDefinitions) => {
     definitions[`${prefix}type`] = typeSetting;
@@ -69,7 +69,7 @@ export function recordChain(
     try {
       return make();
     } catch (error) {
-      mistakes.push({ setting, message: reasonOf(error) });
+      errors.push({ setting, message: reasonOf(error) });
       return undefined;
     }
   };
@@ -79,10 +79,10 @@ export function recordChain(
       written === undefined
         ? `A value is required. Valid values are ${names.join(", ")}.`
         : `${written.slice(0, 200)} is not known here.${didYouMean(written, names) || ` There are ${names.join(", ")}.`}`;
-    mistakes.push({ setting, message });
+    errors.push({ setting, message });
   };
   const conditions = new Map<string, Predicate>();
-  for (const name of wanted.predicates) {
+  for (const name of requested.predicates) {
     const prefix = `predicates.${name}.`;
     const plugin = findPlugin(predicates, given.texts[`${prefix}type`] ?? "");
     declare(prefix, plugin?.config ?? {});
@@ -91,12 +91,12 @@ export function recordChain(
       continue;
     }
     const read = readSettings(plugin.config, given, prefix);
-    mistakes.push(...read.mistakes);
-    const predicate = read.mistakes.length > 0 ? undefined : made(`${prefix}type`, () => plugin.create(read.values));
+    errors.push(...read.errors);
+    const predicate = read.errors.length > 0 ? undefined : made(`${prefix}type`, () => plugin.create(read.values));
     if (predicate !== undefined) conditions.set(name, predicate);
   }
   const steps: Transform[] = [];
-  for (const name of wanted.transforms) {
+  for (const name of requested.transforms) {
     const prefix = `transforms.${name}.`;
     const found = transformNamed(given.texts[`${prefix}type`] ?? "");
     declare(prefix, { ...found?.plugin.config, ...transformSettings });
@@ -107,21 +107,21 @@ export function recordChain(
     const { plugin, side } = found;
     const read = readSettings(plugin.config, given, prefix);
     const when = readSettings(transformSettings, given, prefix);
-    mistakes.push(...read.mistakes, ...when.mistakes);
+    errors.push(...read.errors, ...when.errors);
     const { predicate, negate } = when.values;
     const condition = conditions.get(predicate);
-    if (predicate !== "" && !wanted.predicates.includes(predicate)) {
-      const message = `${predicate} is not one of the predicates.${didYouMean(predicate, wanted.predicates)}`;
-      mistakes.push({ setting: `${prefix}predicate`, message });
+    if (predicate !== "" && !requested.predicates.includes(predicate)) {
+      const message = `${predicate} is not one of the predicates.${didYouMean(predicate, requested.predicates)}`;
+      errors.push({ setting: `${prefix}predicate`, message });
     }
-    if (read.mistakes.length > 0) continue;
+    if (read.errors.length > 0) continue;
     const transform = made(`${prefix}type`, () => plugin.create(read.values, side, nowMs));
     if (transform !== undefined)
       steps.push(
         condition === undefined ? transform : (record) => (condition(record) === negate ? record : transform(record)),
       );
   }
-  return { apply: chained(steps), mistakes, definitions };
+  return { apply: chained(steps), errors, definitions };
 }
 
 function chained(steps: readonly Transform[]): Transform {

@@ -2,8 +2,8 @@
  * `${env:NAME}` and `${file:NAME:KEY}` in configurations. They stay as they are in Kafka and in the REST API, and are
  * replaced when a connector starts.
  */
-import type { SettingMistake } from "../connector/index.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { SettingError } from "../connector/index.ts";
+import type { StringMap } from "../storage/configurations.ts";
 
 export interface Secrets {
   /** Returns undefined if the worker was not started with this variable. */
@@ -16,16 +16,16 @@ export const noSecrets: Secrets = { env: () => undefined, file: async () => unde
 
 const placeholder = /\$\{(env|file):([^}]*)\}/g;
 
-export interface ResolvedTexts {
-  readonly texts: Texts;
+export interface ResolvedSettings {
+  readonly texts: StringMap;
   /** The placeholder of each secret in the texts. */
   readonly used: ReadonlyMap<string, string>;
-  readonly mistakes: readonly SettingMistake[];
+  readonly errors: readonly SettingError[];
 }
 
-export async function resolveSecrets(written: Texts, secrets: Secrets): Promise<ResolvedTexts> {
+export async function resolveSecrets(written: StringMap, secrets: Secrets): Promise<ResolvedSettings> {
   const texts: Record<string, string> = {};
-  const mistakes: SettingMistake[] = [];
+  const errors: SettingError[] = [];
   const used = new Map<string, string>();
   for (const [setting, text] of Object.entries(written)) {
     let resolved = "";
@@ -37,14 +37,14 @@ export async function resolveSecrets(written: Texts, secrets: Secrets): Promise<
         provider === "env"
           ? secrets.env(name)
           : await secrets.file(name.slice(0, separator), name.slice(separator + 1));
-      if (value === undefined) mistakes.push({ setting, message: refusal(whole, provider === "env") });
+      if (value === undefined) errors.push({ setting, message: refusal(whole, provider === "env") });
       else if (value !== "") used.set(value, whole);
       resolved += text.slice(at, match.index) + (value ?? "");
       at = match.index + whole.length;
     }
     texts[setting] = resolved + text.slice(at);
   }
-  return { texts, mistakes, used };
+  return { texts, errors, used };
 }
 
 function refusal(secret: string, isVariable: boolean): string {

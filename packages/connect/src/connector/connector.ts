@@ -1,7 +1,7 @@
 /** Declares connectors: `source()` reads into Kafka, `sink()` writes out of it. */
 import type { ConnectorContext, PartitionOffset, SinkContext, SourceContext, TaskSettings } from "./context.ts";
 import type { SinkRecord, SourceBatch } from "./records.ts";
-import type { SettingDefinitions, SettingMistake, SettingRules } from "./settings.ts";
+import type { SettingDefinitions, SettingError, SettingRules } from "./settings.ts";
 
 interface Described<Definitions extends SettingDefinitions> {
   readonly config: Definitions;
@@ -14,7 +14,7 @@ interface Described<Definitions extends SettingDefinitions> {
    * Finds mistakes that need a look at the other system, such as missing privileges. Returns all of them, each with its
    * cure. Called when the configuration is valid otherwise.
    */
-  check?(context: ConnectorContext<Definitions>): readonly SettingMistake[] | Promise<readonly SettingMistake[]>;
+  check?(context: ConnectorContext<Definitions>): readonly SettingError[] | Promise<readonly SettingError[]>;
   /** Cleans up in the other system when the connector is deleted, but not when it is stopped. */
   remove?(context: ConnectorContext<Definitions> & Pick<SourceContext<Definitions>, "offsetOf">): void | Promise<void>;
 }
@@ -51,7 +51,9 @@ export interface OpenSink {
    * are stored; the worker continues there.
    */
   offsets?(partitions: readonly SinkPartition[]): Promise<readonly PartitionOffset[]>;
-  /** The partitions belong to another task now. Records of them that are not stored yet are written by that one. */
+  /** The partitions were revoked. Their next owner writes the records that are not stored yet. */
+  onRevoked?(partitions: readonly Pick<SinkPartition, "topic" | "partition">[]): void;
+  /** @deprecated Use `onRevoked`. */
   left?(partitions: readonly Pick<SinkPartition, "topic" | "partition">[]): void;
   close?(): void | Promise<void>;
 }

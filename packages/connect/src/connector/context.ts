@@ -10,7 +10,7 @@ export interface ListenAddress {
 }
 
 /** An S3 server's bucket, or a folder. */
-export type ObjectStorePlace =
+export type ObjectStoreLocation =
   | { readonly folder: string }
   | {
       readonly bucket: string;
@@ -23,6 +23,9 @@ export type ObjectStorePlace =
       readonly accessKeyId: string | undefined;
       readonly secretAccessKey: string | undefined;
     };
+
+/** @deprecated Use `ObjectStoreLocation`. */
+export type ObjectStorePlace = ObjectStoreLocation;
 
 /** What connectors may use on the worker's machine. */
 export interface MachineAccess {
@@ -37,7 +40,7 @@ export interface MachineAccess {
    */
   allowedAddress(port: number): ListenAddress;
   /** Rejects with ConfigurationRefused if a folder is not allowed, or if there are no credentials. */
-  openObjectStore(place: ObjectStorePlace): Promise<ObjectStore>;
+  openObjectStore(location: ObjectStoreLocation): Promise<ObjectStore>;
 }
 
 export interface ConnectorContext<Definitions extends SettingDefinitions> extends MachineAccess {

@@ -12,6 +12,7 @@ export type {
   ConnectorContext,
   ListenAddress,
   MachineAccess,
+  ObjectStoreLocation,
   ObjectStorePlace,
   PartitionOffset,
   SinkContext,
@@ -33,6 +34,7 @@ export type { Data, Schema, SchemaField, SchemaType } from "./schema.ts";
 export type {
   SettingDefinition,
   SettingDefinitions,
+  SettingError,
   SettingMistake,
   SettingRules,
   Settings,

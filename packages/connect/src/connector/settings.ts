@@ -48,11 +48,14 @@ export type Settings<Definitions extends SettingDefinitions> = {
   readonly [Name in keyof Definitions]: ValueOf<Definitions[Name]>;
 };
 
-/** A mistake in a configuration: the setting, and how to correct it. */
-export interface SettingMistake {
+/** An error in a configuration: the setting, and how to correct it. */
+export interface SettingError {
   readonly setting: string;
   readonly message: string;
 }
+
+/** @deprecated Use `SettingError`. */
+export type SettingMistake = SettingError;
 
 /** What a connector declares about its settings, besides their types. */
 export interface SettingRules {

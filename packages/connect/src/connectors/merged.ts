@@ -3,7 +3,7 @@
  *
  * Invariants: a source is asked for its next item only when its last one was taken; the first failure ends all.
  */
-export class Merged<Item> {
+export class MergedSources<Item> {
   readonly #offered: { readonly item: Item; readonly taken: () => void }[] = [];
   #failure: { readonly error: unknown } | undefined;
   readonly #pulling: Promise<void>[] = [];

@@ -2,11 +2,11 @@
 import { partitionOfKey } from "@samsa/client/internals";
 import type { TaskSettings } from "../connector/index.ts";
 
-export function partsOf(tasksMax: number): readonly TaskSettings[] {
+export function splitIntoTasks(tasksMax: number): readonly TaskSettings[] {
   return Array.from({ length: tasksMax }, (_, part) => ({ part: String(part), parts: String(tasksMax) }));
 }
 
 /** Tasks that were stored by others have no parts. */
-export function isOwn(name: string, { part = "0", parts = "1" }: TaskSettings): boolean {
+export function isAssignedToTask(name: string, { part = "0", parts = "1" }: TaskSettings): boolean {
   return partitionOfKey(Buffer.from(name), Number(parts)) === Number(part);
 }

@@ -18,8 +18,8 @@ export interface ConverterUse {
 }
 
 /** What a converter needs cannot be reached, such as a schema registry. The record is not to blame. */
-export class Unavailable extends Error {
-  override readonly name = "Unavailable";
+export class ConverterUnavailableError extends Error {
+  override readonly name = "ConverterUnavailableError";
 }
 
 export interface ConverterPlugin {

@@ -5,7 +5,7 @@ import { plainConverterPlugin } from "./plain-converter.ts";
 import { registryConverters } from "./registry/index.ts";
 import { bytesConverter, numberConverters, textConverter } from "./simple-converters.ts";
 
-export { type Converter, type ConverterPlugin, Unavailable } from "./converter.ts";
+export { type Converter, type ConverterPlugin, ConverterUnavailableError } from "./converter.ts";
 export { simpleHeaderConverter } from "./header-converter.ts";
 export { plainConverter } from "./plain-converter.ts";
 

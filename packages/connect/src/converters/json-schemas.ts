@@ -5,7 +5,7 @@ import type { Schema, SchemaField } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
 import { decimalAtScale, decimalOfBytes, scaleOf } from "./decimals.ts";
 import { toJsonValue } from "./json-values.ts";
-import { bytesIn, type Change, entriesIn, listChange, structChange } from "./value-changes.ts";
+import { bytesIn, entriesIn, listMapper, structMapper, type ValueMapper } from "./value-changes.ts";
 
 const schemaTexts = new WeakMap<Schema, string>();
 
@@ -56,7 +56,7 @@ export function schemaOfJson(json: unknown, depth = 0): Schema {
 }
 
 /** `replacesNull`: a field that is null gets its default, as those that are missing. Throws MisfitError. */
-export function jsonDecoder(schema: Schema | undefined, replacesNull: boolean): Change {
+export function jsonDecoder(schema: Schema | undefined, replacesNull: boolean): ValueMapper {
   if (schema === undefined) return (value) => value ?? null;
   const change = presentDecoder(schema, replacesNull);
   const defaultValue = schema.default ?? null;
@@ -66,7 +66,7 @@ export function jsonDecoder(schema: Schema | undefined, replacesNull: boolean): 
 
 const specialFloats: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);
 
-function presentDecoder(schema: Schema, replacesNull: boolean): Change {
+function presentDecoder(schema: Schema, replacesNull: boolean): ValueMapper {
   if (schema.name === logicalNames.decimal) {
     const scale = scaleOf(schema);
     return (value) =>
@@ -82,7 +82,7 @@ function presentDecoder(schema: Schema, replacesNull: boolean): Change {
           ? Number(textOfPlain(value))
           : value;
     case "array":
-      return listChange(jsonDecoder(schema.items, replacesNull));
+      return listMapper(jsonDecoder(schema.items, replacesNull));
     case "map": {
       const change = jsonDecoder(schema.values, replacesNull);
       const keyOf = schema.keys?.name === logicalNames.decimal ? jsonDecoder(schema.keys, false) : textOfPlain;
@@ -92,7 +92,7 @@ function presentDecoder(schema: Schema, replacesNull: boolean): Change {
       };
     }
     case "struct":
-      return structChange(
+      return structMapper(
         (schema.fields ?? []).map((field) => ({ from: field.field, change: jsonDecoder(field, replacesNull) })),
       );
     default:

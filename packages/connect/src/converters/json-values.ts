@@ -15,7 +15,7 @@ import { cached } from "../connector/cached.ts";
 import type { Schema } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
 import { decimalNumber, decimalToBytes, scaleOf } from "./decimals.ts";
-import { type Change, entriesIn, listChange, misfit, structChange, timeChange } from "./value-changes.ts";
+import { entriesIn, listMapper, misfit, structMapper, timeMapper, type ValueMapper } from "./value-changes.ts";
 
 export type DecimalFormat = "BASE64" | "NUMERIC";
 
@@ -27,10 +27,11 @@ interface WritingRules {
 }
 
 /** Without and with `replacesNull`. */
-const encoders: Readonly<Record<DecimalFormat, readonly [WeakMap<Schema, Change>, WeakMap<Schema, Change>]>> = {
-  BASE64: [new WeakMap(), new WeakMap()],
-  NUMERIC: [new WeakMap(), new WeakMap()],
-};
+const encoders: Readonly<Record<DecimalFormat, readonly [WeakMap<Schema, ValueMapper>, WeakMap<Schema, ValueMapper>]>> =
+  {
+    BASE64: [new WeakMap(), new WeakMap()],
+    NUMERIC: [new WeakMap(), new WeakMap()],
+  };
 
 /**
  * Returns what JSON.stringify takes. `replacesNull`: a field that is null gets its default, as those that are missing.
@@ -72,7 +73,7 @@ function withoutSchema(value: unknown, depth = 0): unknown {
   return object;
 }
 
-function encoderOf(schema: Schema | undefined, rules: WritingRules): Change {
+function encoderOf(schema: Schema | undefined, rules: WritingRules): ValueMapper {
   if (schema === undefined) return (value) => withoutSchema(value);
   const change = presentEncoderOf(schema, rules);
   const defaultValue = schema.default ?? null;
@@ -86,7 +87,7 @@ function encoderOf(schema: Schema | undefined, rules: WritingRules): Change {
   };
 }
 
-function presentEncoderOf(schema: Schema, rules: WritingRules): Change {
+function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
   if (schema.name === logicalNames.decimal) {
     const scale = scaleOf(schema);
     return rules.decimals === "NUMERIC" ? decimalNumber : (value) => decimalToBytes(value, scale).toString("base64");
@@ -98,22 +99,22 @@ function presentEncoderOf(schema: Schema, rules: WritingRules): Change {
       return (value) =>
         withoutSchema(typeof value === "number" && Math.fround(value) === value ? shortestFloat32(value) : value);
     case "array":
-      return listChange(encoderOf(schema.items, rules));
+      return listMapper(encoderOf(schema.items, rules));
     case "map":
       return mapEncoderOf(schema, rules);
     case "struct":
-      return structChange(
+      return structMapper(
         (schema.fields ?? []).map((field) => ({ from: field.field, change: encoderOf(field, rules) })),
       );
     default: {
-      const ofObject = timeChange(schema);
+      const ofObject = timeMapper(schema);
       return (value) => (typeof value === "string" ? value : withoutSchema(ofObject(value)));
     }
   }
 }
 
 /** In an object, a key that is not a string is its text, or its JSON if it is a struct or a list. */
-function mapEncoderOf({ keys = { type: "string" }, values }: Schema, rules: WritingRules): Change {
+function mapEncoderOf({ keys = { type: "string" }, values }: Schema, rules: WritingRules): ValueMapper {
   const change = encoderOf(values, rules);
   if (keys.type === "string")
     return (value) => Object.fromEntries(entriesIn(value).map(([name, each]) => [name, change(each)]));

@@ -13,7 +13,7 @@ import {
 } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
 
-export type Change = (value: unknown) => unknown;
+export type ValueMapper = (value: unknown) => unknown;
 
 export function misfit(value: unknown, reason: string): never {
   throw new MisfitError(new Misfit(value, reason));
@@ -22,7 +22,7 @@ export function misfit(value: unknown, reason: string): never {
 const within = (error: unknown, step: string | number): unknown =>
   error instanceof MisfitError ? new MisfitError(error.misfit.within(step)) : error;
 
-export function listChange(change: Change): Change {
+export function listMapper(change: ValueMapper): ValueMapper {
   return (value) => {
     if (!Array.isArray(value)) return misfit(value, "is not a list");
     const items: unknown[] = [];
@@ -35,14 +35,14 @@ export function listChange(change: Change): Change {
   };
 }
 
-export interface FieldChange {
+export interface FieldMapper {
   readonly from: string;
   /** By default the same name. */
   readonly to?: string;
-  readonly change: Change;
+  readonly change: ValueMapper;
 }
 
-export function structChange(fields: readonly FieldChange[]): Change {
+export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
   // Other names are read directly, so that the getters of a class work.
   const steps = fields.map(({ from, to = from, change }) => ({ from, to, change, isInherited: from in {} }));
   return (value) => {
@@ -77,7 +77,7 @@ export const isDate = (value: unknown): value is { toJSON(): string } =>
   typeof value === "object" && Object.prototype.toString.call(value) === "[object Date]";
 
 /** Turns a JavaScript Date into the number that the schema's name stands for, or into ISO text. Other values stay. */
-export function timeChange({ type, name }: Schema): Change {
+export function timeMapper({ type, name }: Schema): ValueMapper {
   const named = typeOfConnectName(name);
   return (value) => {
     if (!isDate(value)) return value;

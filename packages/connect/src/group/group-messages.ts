@@ -1,6 +1,6 @@
 /** What workers tell the leader of their group when they join, and what they get from it: JSON. */
-import { type JsonObject, objectIn, parseObject } from "../storage/json-objects.ts";
-import type { Claims, TaskNumbers } from "./share-tasks.ts";
+import { asJsonObject, type JsonObject, parseObject } from "../storage/json-objects.ts";
+import type { TaskClaims, TaskNumbers } from "./assign-tasks.ts";
 
 export interface WorkerAddress {
   /** As the states of tasks name the worker: `connect-1:8083`. */
@@ -9,7 +9,7 @@ export interface WorkerAddress {
   readonly url: string;
 }
 
-export interface JoiningWorker extends WorkerAddress, Claims {
+export interface JoiningWorker extends WorkerAddress, TaskClaims {
   /** A different number lets the group assign anew. */
   readonly changes: number;
 }
@@ -40,8 +40,13 @@ export function decodeJoining(bytes: Buffer): JoiningWorker {
 
 export function decodeAssignment(bytes: Buffer): Assignment {
   const value = decode(bytes);
-  const workers = Array.isArray(value.workers) ? value.workers.map((each) => addressIn(objectIn(each))) : [];
-  return { round: numberIn(value.round), leader: addressIn(objectIn(value.leader)), workers, tasks: tasksIn(value) };
+  const workers = Array.isArray(value.workers) ? value.workers.map((each) => addressIn(asJsonObject(each))) : [];
+  return {
+    round: numberIn(value.round),
+    leader: addressIn(asJsonObject(value.leader)),
+    workers,
+    tasks: tasksIn(value),
+  };
 }
 
 function encode({ tasks, ...rest }: { readonly tasks: TaskNumbers } & Readonly<Record<string, unknown>>): Buffer {
@@ -70,7 +75,7 @@ function numberIn(value: unknown): number {
 
 function tasksIn({ tasks }: JsonObject): TaskNumbers {
   return new Map(
-    Object.entries(objectIn(tasks)).map(([connector, numbers]) => [
+    Object.entries(asJsonObject(tasks)).map(([connector, numbers]) => [
       connector,
       Array.isArray(numbers) ? numbers.filter((each) => Number.isSafeInteger(each) && each >= 0) : [],
     ]),

@@ -8,6 +8,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { GroupMember } from "@samsa/client/internals";
 import { type Logger, sleep } from "@samsa/env";
 import { ConnectError, reasonOf } from "../connect-error.ts";
+import { assignTasks, type TaskNumbers } from "./assign-tasks.ts";
 import {
   type Assignment,
   decodeAssignment,
@@ -16,11 +17,10 @@ import {
   encodeJoining,
   type WorkerAddress,
 } from "./group-messages.ts";
-import { shareTasks, type TaskNumbers } from "./share-tasks.ts";
 
 /** Thrown if another worker must execute the request. */
-export class OtherWorker extends Error {
-  override readonly name = "OtherWorker";
+export class NotOwnerError extends Error {
+  override readonly name = "NotOwnerError";
   readonly worker: WorkerAddress;
 
   constructor(worker: WorkerAddress) {
@@ -162,7 +162,7 @@ export class WorkerGroup {
     for (;;) {
       const { leader } = this;
       if (leader === "self") return;
-      if (leader !== undefined) throw new OtherWorker(leader);
+      if (leader !== undefined) throw new NotOwnerError(leader);
       if (clock.monotonicMs() >= endMs || this.#isClosed)
         throw new ConnectError(
           503,
@@ -205,7 +205,7 @@ export class WorkerGroup {
   #assign(members: ReadonlyMap<string, Buffer>, own: WorkerAddress): ReadonlyMap<string, Buffer> {
     this.#hasAssigned = true;
     const workers = new Map(Array.from(members, ([id, metadata]) => [id, decodeJoining(metadata)]));
-    const shares = shareTasks(workers, this.#options.counts());
+    const shares = assignTasks(workers, this.#options.counts());
     const rounds = Array.from(workers.values(), ({ round }) => round);
     const addresses = Array.from(workers.values(), ({ workerId, url }) => ({ workerId, url }));
     const common = { round: Math.max(...rounds) + 1, leader: own, workers: addresses };
@@ -237,6 +237,6 @@ export class WorkerGroup {
   }
 }
 
-function foreignWorkers(groupId: string, place = ""): string {
-  return `Workers of Kafka Connect run in the group ${groupId}${place}, and cannot share tasks with those of Samsa (INCONSISTENT_GROUP_PROTOCOL). Stop them first, or choose another group.id and other topics for this worker.`;
+function foreignWorkers(groupId: string, location = ""): string {
+  return `Workers of Kafka Connect run in the group ${groupId}${location}, and cannot share tasks with those of Samsa (INCONSISTENT_GROUP_PROTOCOL). Stop them first, or choose another group.id and other topics for this worker.`;
 }

@@ -5,10 +5,10 @@
  * Invariants: only `replay` changes the state. Settings of tasks count from their commit record on. A source with several
  * tasks waits until the leader has fenced all earlier ones, because these may have read the same.
  */
-import { objectIn, parseObject, textsIn } from "./json-objects.ts";
+import { asJsonObject, parseObject, toStringMap } from "./json-objects.ts";
 
 export type TargetState = "STARTED" | "PAUSED" | "STOPPED";
-export type Texts = Readonly<Record<string, string>>;
+export type StringMap = Readonly<Record<string, string>>;
 
 export interface RecordToStore {
   readonly key: string;
@@ -18,32 +18,32 @@ export interface RecordToStore {
 
 export interface ConfiguredConnector {
   readonly name: string;
-  readonly config: Texts;
+  readonly config: StringMap;
   readonly target: TargetState;
-  readonly tasks: readonly Texts[];
+  readonly tasks: readonly StringMap[];
   /** If it is a source, its tasks may not run until the leader has fenced the earlier ones. */
   readonly mustFence: boolean;
 }
 
-export interface RestartWish {
+export interface RestartRequest {
   readonly connector: string;
   readonly includeTasks: boolean;
   readonly onlyFailed: boolean;
 }
 
 interface Stored {
-  config: Texts | undefined;
+  config: StringMap | undefined;
   target: TargetState;
-  tasks: readonly Texts[];
+  tasks: readonly StringMap[];
   /** The tasks were written after the last record that earlier ones are fenced. */
   isUnfenced: boolean;
-  readonly uncommitted: Map<number, Texts>;
+  readonly uncommitted: Map<number, StringMap>;
 }
 
 export interface ConfigurationEvents {
   /** `hasOtherTasks`: their number is another one. */
   readonly changed: (connector: string, hasOtherTasks: boolean) => void;
-  readonly restart: (wish: RestartWish) => void;
+  readonly restart: (wish: RestartRequest) => void;
   /** All workers shall log in this level. */
   readonly leveled: (logger: string, level: unknown) => void;
 }
@@ -110,7 +110,7 @@ export class Configurations {
       /^(connector|target-state|tasks-fencing|task|commit|restart-connector|logger-cluster)-(.+)$/s.exec(key) ?? [];
     if (kind === "task") {
       const [, connector = "", task = ""] = /^(.+)-(\d+)$/s.exec(name) ?? [];
-      if (value !== undefined) this.#stored(connector).uncommitted.set(Number(task), textsIn(value.properties));
+      if (value !== undefined) this.#stored(connector).uncommitted.set(Number(task), toStringMap(value.properties));
       return;
     }
     if (kind === "restart-connector") {
@@ -124,9 +124,9 @@ export class Configurations {
     const stored = this.#stored(name);
     const countBefore = stored.tasks.length;
     if (kind === "connector") {
-      stored.config = value === undefined ? undefined : textsIn(value.properties);
+      stored.config = value === undefined ? undefined : toStringMap(value.properties);
       if (stored.config === undefined) this.#connectors.delete(name);
-    } else if (kind === "target-state") stored.target = targetIn(objectIn(value));
+    } else if (kind === "target-state") stored.target = targetIn(asJsonObject(value));
     else if (kind === "tasks-fencing") {
       this.#fencedFor.set(name, Number(value?.tasks ?? 1));
       stored.isUnfenced = false;
@@ -161,7 +161,7 @@ function targetIn(value: Readonly<Record<string, unknown>>): TargetState {
   return state === "PAUSED" || state === "STOPPED" ? state : "STARTED";
 }
 
-export function connectorRecord(name: string, config: Texts | undefined): RecordToStore {
+export function connectorRecord(name: string, config: StringMap | undefined): RecordToStore {
   return { key: `connector-${name}`, value: config && { properties: config } };
 }
 
@@ -171,7 +171,7 @@ export function targetRecord(name: string, target: TargetState | undefined): Rec
   return { key: `target-state-${name}`, value: target && { state, "state.v2": target } };
 }
 
-export function taskRecords(name: string, tasks: readonly Texts[]): RecordToStore[] {
+export function taskRecords(name: string, tasks: readonly StringMap[]): RecordToStore[] {
   return [
     ...tasks.map((properties, task) => ({ key: `task-${name}-${task}`, value: { properties } })),
     { key: `commit-${name}`, value: { tasks: tasks.length } },
@@ -187,7 +187,7 @@ export function levelRecord(logger: string, level: string): RecordToStore {
   return { key: `logger-cluster-${logger}`, value: { level } };
 }
 
-export function restartRecord({ connector, includeTasks, onlyFailed }: RestartWish): RecordToStore {
+export function restartRecord({ connector, includeTasks, onlyFailed }: RestartRequest): RecordToStore {
   return {
     key: `restart-connector-${connector}`,
     value: { "include-tasks": includeTasks, "only-failed": onlyFailed },

@@ -3,19 +3,19 @@
 export type JsonObject = Readonly<Record<string, unknown>>;
 
 /** Returns an empty object for anything that is not a JSON object. */
-export function objectIn(value: unknown): JsonObject {
+export function asJsonObject(value: unknown): JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as JsonObject) : {};
 }
 
 /** Throws SyntaxError. */
 export function parseObject(text: string): JsonObject {
-  return objectIn(JSON.parse(text));
+  return asJsonObject(JSON.parse(text));
 }
 
 /** The settings of a connector are texts, also if a number was posted. Null stands for a missing setting. */
-export function textsIn(value: unknown): Record<string, string> {
+export function toStringMap(value: unknown): Record<string, string> {
   const texts: Record<string, string> = {};
-  for (const [name, each] of Object.entries(objectIn(value)))
+  for (const [name, each] of Object.entries(asJsonObject(value)))
     if (each !== null && each !== undefined)
       texts[name] = typeof each === "object" ? JSON.stringify(each) : String(each);
   return texts;

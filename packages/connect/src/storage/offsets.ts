@@ -1,7 +1,7 @@
 /** The positions of sources as `connect-offsets` has them: by connector and source partition. */
 import type { SourceOffset, SourcePartition } from "../connector/index.ts";
 import type { RecordToStore } from "./configurations.ts";
-import { canonicalJson, objectIn } from "./json-objects.ts";
+import { asJsonObject, canonicalJson } from "./json-objects.ts";
 
 export interface StoredOffset {
   readonly partition: SourcePartition;
@@ -24,7 +24,7 @@ export class Offsets {
     const id = canonicalJson(partition);
     const offset = text === undefined ? null : JSON.parse(text);
     if (offset === null) offsets.delete(id);
-    else offsets.set(id, { key, partition: objectIn(partition), offset: objectIn(offset) });
+    else offsets.set(id, { key, partition: asJsonObject(partition), offset: asJsonObject(offset) });
     if (offsets.size === 0) this.#connectors.delete(connector);
   }
 

@@ -1,6 +1,6 @@
 /** The states of connectors and tasks, and the topics that they use, as `connect-status` has them. */
 import type { RecordToStore } from "./configurations.ts";
-import { objectIn, parseObject } from "./json-objects.ts";
+import { asJsonObject, parseObject } from "./json-objects.ts";
 
 export const states = ["UNASSIGNED", "RUNNING", "PAUSED", "STOPPED", "FAILED", "RESTARTING", "DESTROYED"] as const;
 export type State = (typeof states)[number];
@@ -81,7 +81,7 @@ export class Statuses {
 }
 
 function statusIn(value: unknown): Status {
-  const { state, trace, worker_id: workerId, version } = objectIn(value);
+  const { state, trace, worker_id: workerId, version } = asJsonObject(value);
   return {
     state: states.find((each) => each === state) ?? "UNASSIGNED",
     trace: typeof trace === "string" ? trace : undefined,

@@ -41,6 +41,9 @@ export function storageTopic(kafka: Kafka, logger: Logger, settings: TopicSettin
     },
     onFailure: { clear: (replayed) => state.clear(replayed) },
     errorFor: (reason) =>
-      new ConnectError(503, reason === "closed" ? "The worker is stopping." : `Too many requests are waiting for ${name}.`),
+      new ConnectError(
+        503,
+        reason === "closed" ? "The worker is stopping." : `Too many requests are waiting for ${name}.`,
+      ),
   });
 }

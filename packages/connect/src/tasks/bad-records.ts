@@ -1,6 +1,6 @@
 /** What happens to a record that cannot be processed: the task stops, or the record is left out, with a dead letter. */
 import { reasonOf } from "../connect-error.ts";
-import { Unavailable } from "../converters/index.ts";
+import { ConverterUnavailableError } from "../converters/index.ts";
 import type { RecordForTopic } from "./send-records.ts";
 import { type TaskContext, TaskStopped } from "./task-context.ts";
 
@@ -47,7 +47,7 @@ export class BadRecords {
    * error itself if it is an outage.
    */
   refuse(record: BadRecord, stage: Stage, error: unknown): RecordForTopic | undefined {
-    if (error instanceof Unavailable) throw error;
+    if (error instanceof ConverterUnavailableError) throw error;
     const { configuration, logger, counts } = this.#context;
     const { framework, hide } = configuration;
     const { topic, partition, offset } = record;
@@ -59,10 +59,10 @@ export class BadRecords {
       record.onRefused(reason);
       return undefined;
     }
-    const place = offset === undefined ? `for ${topic}` : `at offset ${offset} of ${topic}-${partition}`;
+    const location = offset === undefined ? `for ${topic}` : `at offset ${offset} of ${topic}-${partition}`;
     if (!isTolerated)
       throw new TaskStopped(
-        `The record ${place} cannot be processed (${stage}): ${reason.replace(/\.?$/, ".")} With errors.tolerance=all it is left out.`,
+        `The record ${location} cannot be processed (${stage}): ${reason.replace(/\.?$/, ".")} With errors.tolerance=all it is left out.`,
         { cause: error },
       );
     counts.skipped++;

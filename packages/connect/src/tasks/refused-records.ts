@@ -24,7 +24,7 @@ export function isTooLarge({ code }: KafkaError): boolean {
 }
 
 /** Tries ever smaller parts, in transactions that are aborted. Rejects if something else than the data is wrong. */
-export async function refusedAmong<Sent extends RecordForTopic>(
+export async function findRejectedRecords<Sent extends RecordForTopic>(
   producer: Producer<Bytes, Bytes>,
   records: readonly Sent[],
 ): Promise<ReadonlyMap<Sent, KafkaError>> {
@@ -34,8 +34,8 @@ export async function refusedAmong<Sent extends RecordForTopic>(
   if (only !== undefined && others.length === 0) return new Map([[only, refusal]]);
   const half = Math.ceil(records.length / 2);
   return new Map([
-    ...(await refusedAmong(producer, records.slice(0, half))),
-    ...(await refusedAmong(producer, records.slice(half))),
+    ...(await findRejectedRecords(producer, records.slice(0, half))),
+    ...(await findRejectedRecords(producer, records.slice(half))),
   ]);
 }
 

@@ -1,16 +1,16 @@
 /** Keeps a task running: after a failure it starts again by itself, later and later, for as long as the failure lasts. */
 import { KafkaError } from "@samsa/client";
-import type { Clock, Timer } from "@samsa/env";
+import { backoffMs, type Clock, sleep, type Timer } from "@samsa/env";
 import { reasonOf } from "../connect-error.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { State } from "../storage/statuses.ts";
-import { aborted, endMsMax, sleep, type TaskProgress, TaskStopped } from "./task-context.ts";
+import { stopTimeoutMs, type TaskProgress, TaskStopped, whenAborted } from "./task-context.ts";
 
 const pauseMsMin = 1000;
 const pauseMsMax = 300_000;
 const trialMs = 10_000;
 /** More than a source or a sink waits for its connector. */
-const stopMsMax = 2 * endMsMax;
+const stopMsMax = 2 * stopTimeoutMs;
 
 /**
  * Whoever has fenced the task is usually the rightful one, and a new start would take the id back from it. But it can also
@@ -62,7 +62,7 @@ export class RunningTask {
   async #run(): Promise<void> {
     const { clock, run, report, confirmed } = this.#options;
     const { signal } = this.#stopping;
-    let pauseMs = pauseMsMin;
+    let retries = 0;
     while (!signal.aborted) {
       const sinceMs = clock.monotonicMs();
       const progress = this.#progress(signal);
@@ -79,13 +79,13 @@ export class RunningTask {
         this.#hasFailed = true;
         if (isFinal(error)) {
           report("FAILED", traceOf(error));
-          await aborted(signal);
+          await whenAborted(signal);
           return;
         }
-        if (clock.monotonicMs() - sinceMs > pauseMsMax) pauseMs = pauseMsMin;
+        if (clock.monotonicMs() - sinceMs > pauseMsMax) retries = 0;
+        const pauseMs = backoffMs({ min: pauseMsMin, max: pauseMsMax }, retries++);
         report("RESTARTING", `${traceOf(error)}\nThe task starts again in ${Math.round(pauseMs / 1000)} s.`);
-        await sleep(clock, pauseMs, signal).catch(() => {});
-        pauseMs = Math.min(pauseMs * 2, pauseMsMax);
+        await sleep(clock, pauseMs, { signal });
       }
     }
   }

@@ -19,7 +19,7 @@ import { patternOf } from "../transforms/patterns.ts";
 import { BadRecords, type Stage, withoutData } from "./bad-records.ts";
 import { isRefusal } from "./refused-records.ts";
 import type { RecordForTopic } from "./send-records.ts";
-import { connectorContext, endMsMax, sleep, type TaskContext, unlessAborted } from "./task-context.ts";
+import { connectorContext, sleepOrThrow, stopTimeoutMs, type TaskContext, unlessAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
 import { droppedTruncate, isTruncateDropped } from "./truncate-records.ts";
 import { DeclaredTypesReader } from "./types-header.ts";
@@ -59,12 +59,12 @@ export async function runSink(context: TaskContext, connector: SinkConnector): P
       const identified = partitions.map((each) => ({ ...each, topicId: topicIdOf(context, each.topic) }));
       for (const stored of (await sink.offsets?.(identified)) ?? []) await consumer.seek(stored);
     },
-    onRevoked: (partitions) => sink.left?.(partitions),
+    onRevoked: (partitions) => (sink.onRevoked ?? sink.left)?.call(sink, partitions),
   });
   // After this time the consumer leaves its group, even if the sink does not end.
   const closed = Promise.withResolvers<void>();
   const stop = (): void => {
-    const closing = consumer.close({ timeoutMs: endMsMax });
+    const closing = consumer.close({ timeoutMs: stopTimeoutMs });
     closing.then(closed.resolve, closed.resolve);
   };
   signal.addEventListener("abort", stop, { once: true });
@@ -155,7 +155,7 @@ class Subscription {
     for (;;) {
       this.#names = await this.#matching(regex);
       if (this.#names.length > 0) return this.#names;
-      await sleep(kafka.cluster.world.clock, topicsMs, signal);
+      await sleepOrThrow(kafka.cluster.world.clock, topicsMs, signal);
     }
   }
 
@@ -164,7 +164,7 @@ class Subscription {
     const { configuration, kafka, signal } = this.#context;
     const regex = configuration.framework["topics.regex"];
     while (regex !== "" && !signal.aborted) {
-      await sleep(kafka.cluster.world.clock, topicsMs, signal).catch(() => {});
+      await sleepOrThrow(kafka.cluster.world.clock, topicsMs, signal).catch(() => {});
       const names = signal.aborted ? [] : await this.#matching(regex).catch(() => []);
       if (names.length === 0 || names.join() === this.#names.join()) continue;
       this.#names = names;

@@ -11,11 +11,11 @@ import { ConfigurationRefused } from "../connector/index.ts";
 import type { Offsets } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecords, type Stage, withoutData } from "./bad-records.ts";
-import { isRefusal, isTooLarge, refusedAmong } from "./refused-records.ts";
+import { findRejectedRecords, isRefusal, isTooLarge } from "./refused-records.ts";
 import { type RecordForTopic, recordBytes, sendRecords } from "./send-records.ts";
 import { ReportedLag } from "./source-lag.ts";
 import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
-import { aborted, connectorContext, endMsMax, type TaskContext } from "./task-context.ts";
+import { connectorContext, stopTimeoutMs, type TaskContext, whenAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
 import { droppedTruncate, isTruncateDropped, Routes } from "./truncate-records.ts";
 import { TypesHeaders } from "./types-header.ts";
@@ -124,7 +124,7 @@ class SourceTask {
     signal.addEventListener("abort", stop, { once: true });
     const reading = this.#read(ending.signal);
     try {
-      await Promise.race([this.#commitAll(ending.signal), reading.then(() => aborted(ending.signal))]);
+      await Promise.race([this.#commitAll(ending.signal), reading.then(() => whenAborted(ending.signal))]);
     } finally {
       signal.removeEventListener("abort", stop);
       this.#lag.end();
@@ -137,8 +137,8 @@ class SourceTask {
   async #ended(reading: Promise<void>): Promise<void> {
     const { kafka, logger } = this.#context;
     const late = Promise.withResolvers<void>();
-    const timer = kafka.cluster.world.clock.setTimer(endMsMax, () => {
-      logger.warn(`The source has not ended in ${endMsMax} ms`);
+    const timer = kafka.cluster.world.clock.setTimer(stopTimeoutMs, () => {
+      logger.warn(`The source has not ended in ${stopTimeoutMs} ms`);
       late.resolve();
     });
     await Promise.race([reading.catch(() => {}), late.promise]);
@@ -190,7 +190,7 @@ class SourceTask {
     while (!signal.aborted) {
       const batches = this.#queue.take();
       if (batches.length === 0) {
-        if (this.#hasEnded) await aborted(signal);
+        if (this.#hasEnded) await whenAborted(signal);
         else await this.#next();
         continue;
       }
@@ -221,7 +221,7 @@ class SourceTask {
         break;
       } catch (error) {
         if (!isRefusal(error)) throw error;
-        const refused = await refusedAmong(this.#producer, toSend);
+        const refused = await findRejectedRecords(this.#producer, toSend);
         if (refused.size === 0) throw error;
         toSend = this.#replaced(toSend, refused);
       }

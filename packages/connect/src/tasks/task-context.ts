@@ -1,13 +1,13 @@
 /** What a task needs, whatever it does, and what it reports. */
 import type { Kafka } from "@samsa/client";
-import type { Clock, Logger } from "@samsa/env";
+import { type Clock, type Logger, sleep } from "@samsa/env";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
-import { hidingLogger } from "../configuration/hidden-secrets.ts";
+import { maskingLogger } from "../configuration/hidden-secrets.ts";
 import type { ConnectorContext, MachineAccess, SettingDefinitions } from "../connector/index.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 
 /** How long a connector may take to end after it was told to. */
-export const endMsMax = 5000;
+export const stopTimeoutMs = 5000;
 
 export interface TaskProgress {
   /** The task has begun. */
@@ -44,7 +44,7 @@ export interface TaskContext {
   readonly connectorName: string;
   readonly task: number;
   /** The settings of the task: those of the connector, and what the connector has added for this task. */
-  readonly settings: Texts;
+  readonly settings: StringMap;
   readonly counts: TaskCounts;
   readonly logger: Logger;
   /** Aborted when the task has to stop. */
@@ -78,34 +78,24 @@ export function connectorContext({
     name: connectorName,
     config: configuration.own,
     signal,
-    logger: hidingLogger(logger, configuration.hide),
+    logger: maskingLogger(logger, configuration.hide),
     clock,
     files,
     kafka,
-    sleep: (delayMs) => sleep(clock, delayMs, signal),
+    sleep: (delayMs) => sleepOrThrow(clock, delayMs, signal),
     allowedPath: (path) => access.allowedPath(path),
     allowedAddress: (port) => access.allowedAddress(port),
-    openObjectStore: (place) => access.openObjectStore(place),
+    openObjectStore: (location) => access.openObjectStore(location),
   };
 }
 
 /** Rejects when the signal is aborted. */
-export function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const stop = (): void => {
-      timer.cancel();
-      reject(signal.reason);
-    };
-    const timer = clock.setTimer(delayMs, () => {
-      signal.removeEventListener("abort", stop);
-      resolve();
-    });
-    if (signal.aborted) stop();
-    else signal.addEventListener("abort", stop, { once: true });
-  });
+export async function sleepOrThrow(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
+  await sleep(clock, delayMs, { signal });
+  signal.throwIfAborted();
 }
 
-export function aborted(signal: AbortSignal): Promise<void> {
+export function whenAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve();
     else signal.addEventListener("abort", () => resolve(), { once: true });
@@ -118,14 +108,14 @@ export function unlessAborted<Result>(
   work: Result | Promise<Result>,
   message: string,
 ): Promise<Result> {
-  const late = aborted(signal).then(() => {
+  const late = whenAborted(signal).then(() => {
     throw new Error(message);
   });
   return Promise.race([work, late]);
 }
 
 /** Resolves when the work ends, or after this time, even if the work goes on. */
-export async function atMost(clock: Clock, timeMsMax: number, work: Promise<unknown> | undefined): Promise<void> {
+export async function waitAtMost(clock: Clock, timeMsMax: number, work: Promise<unknown> | undefined): Promise<void> {
   const late = Promise.withResolvers<void>();
   const timer = clock.setTimer(timeMsMax, late.resolve);
   await Promise.race([work, late.promise]).finally(() => timer.cancel());

@@ -104,3 +104,23 @@ test("a source task fails with a hint if it yields a bare value or an offset tha
     await opened.worker.delete(name);
   }
 });
+
+test("a sink's onRevoked, and its deprecated alias left, are called when partitions are revoked", async () => {
+  const revoked = new Set<string>();
+  const connectors = {
+    single: once({ records: [{ value: { value: 1 } }], offset: {} }),
+    current: sink({ config: {}, open: () => ({ write() {}, onRevoked: () => void revoked.add("current") }) }),
+    deprecated: sink({ config: {}, open: () => ({ write() {}, left: () => void revoked.add("deprecated") }) }),
+  };
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors });
+  const { worker, kafka } = opened;
+  await worker.configure("single", { "connector.class": "single", topic: "single" });
+  assert.equal(await outcomeOf(opened, "single", 1), undefined);
+  for (const name of ["current", "deprecated"]) {
+    await worker.configure(name, { "connector.class": name, topics: "single" });
+    assert.equal(await outcomeOf(opened, name, 1), undefined);
+    await worker.delete(name);
+    await until(kafka, () => revoked.has(name));
+  }
+  await worker.delete("single");
+});

@@ -42,7 +42,7 @@ function transformed(record: ConnectRecord, ...steps: Readonly<Record<string, st
     steps.flatMap((step, at) => Object.entries(step).map(([name, text]) => [`transforms.${at}.${name}`, text])),
   );
   const chain = recordChain({ transforms: Object.keys(steps), predicates: [] }, { written: texts, texts }, Date.now);
-  assert.deepEqual(chain.mistakes, []);
+  assert.deepEqual(chain.errors, []);
   return chain.apply(record)!;
 }
 

@@ -5,7 +5,7 @@ import { type ConnectorPlugin, Plugins } from "../configuration/plugins.ts";
 import { noSecrets } from "../configuration/secrets.ts";
 import type { MachineAccess, SinkConnector, SourceConnector } from "../connector/index.ts";
 import { builtInConnectors } from "../connectors/built-in.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import type { State } from "../storage/statuses.ts";
 import { Worker, type WorkerOptions } from "../worker/worker.ts";
 
@@ -51,7 +51,7 @@ export async function openTestWorker(
     /** The Java classes that these connectors replace, by their names. */
     readonly replaces?: Readonly<Record<string, readonly string[]>>;
     readonly logger?: Logger;
-    readonly defaults?: Texts;
+    readonly defaults?: StringMap;
   } = {},
 ): Promise<TestWorker> {
   const connection = typeof cluster === "string" ? { brokers: cluster } : cluster;

@@ -1,10 +1,10 @@
 /** A source cluster, and a target cluster with a worker, for the tests of the mirror. */
 import { Kafka, silentLogger } from "@samsa/client";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import { openTestWorker, type TestWorker } from "./open-worker.ts";
 
 /** The settings of a mirror that copies every change at once. */
-export const quickMirror: Texts = {
+export const fastMirrorSettings: StringMap = {
   "connector.class": "mirror",
   "refresh.topics.interval.seconds": "0",
   "sync.topic.configs.interval.seconds": "0",
@@ -24,7 +24,7 @@ export interface TwoClusters extends AsyncDisposable {
   readonly source: Kafka;
   readonly target: TestWorker;
   /** Creates or changes a mirror. */
-  mirror(name: string, settings: Texts, initialState?: "STOPPED"): Promise<void>;
+  mirror(name: string, settings: StringMap, initialState?: "STOPPED"): Promise<void>;
 }
 
 export async function openTwoClusters(startNode: () => Promise<RunningNode>): Promise<TwoClusters> {
@@ -36,7 +36,11 @@ export async function openTwoClusters(startNode: () => Promise<RunningNode>): Pr
     source,
     target,
     async mirror(name, settings, initialState) {
-      const config = { ...quickMirror, "source.cluster.bootstrap.servers": sourceNode.bootstrapServers, ...settings };
+      const config = {
+        ...fastMirrorSettings,
+        "source.cluster.bootstrap.servers": sourceNode.bootstrapServers,
+        ...settings,
+      };
       await target.worker.configure(name, config, { initialState });
     },
     async [Symbol.asyncDispose]() {

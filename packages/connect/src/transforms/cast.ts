@@ -2,7 +2,7 @@
 import type { Data, Schema, SchemaType } from "../connector/index.ts";
 import { castTo } from "./cast-values.ts";
 import { ChangedSchemas, type Field, fieldOf, fieldsOf, nullSetting, withFields } from "./structs.ts";
-import { kafkaTransforms, pairOf, type TransformPlugin, transformPlugin } from "./transform.ts";
+import { kafkaTransforms, parsePair, type TransformPlugin, transformPlugin } from "./transform.ts";
 
 const typesByName: ReadonlyMap<string, SchemaType> = new Map([
   ["int8", "int8"],
@@ -50,7 +50,7 @@ export const cast: TransformPlugin = transformPlugin({
       const castWhole = caster(typeNamed(whole), true);
       return (record) => (record[side].value === null ? record : { ...record, [side]: castWhole(record[side]) });
     }
-    const pairs = spec.map((each) => pairOf(each, "spec"));
+    const pairs = spec.map((each) => parsePair(each, "spec"));
     const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
     const schemas = new ChangedSchemas();
     return (record) => {

@@ -2,7 +2,7 @@
 import { isPlainObject, parseLosslessJson } from "@samsa/values";
 import type { Data, Header, Schema } from "../connector/index.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
-import { patternOf, wrongPattern } from "./patterns.ts";
+import { patternError, patternOf } from "./patterns.ts";
 import { ChangedSchemas, type Field, fieldAt, schemaOfField, withFields } from "./structs.ts";
 import { transformPlugin } from "./transform.ts";
 
@@ -10,7 +10,7 @@ export const byLogicalTable = transformPlugin({
   names: ["route", "io.debezium.transforms.ByLogicalTableRouter"],
   doc: "Routes the changes of several tables to one topic.",
   config: {
-    "topic.regex": { type: "string", importance: "low", doc: "Matches the whole topic.", check: wrongPattern },
+    "topic.regex": { type: "string", importance: "low", doc: "Matches the whole topic.", check: patternError },
     "topic.replacement": { type: "string", importance: "low", doc: "The new topic; $1 is the first group." },
     "key.enforce.uniqueness": {
       type: "boolean",
@@ -29,7 +29,7 @@ export const byLogicalTable = transformPlugin({
       optional: true,
       importance: "low",
       doc: "Shortens its value.",
-      check: wrongPattern,
+      check: patternError,
     },
     "key.field.replacement": { type: "string", default: "", importance: "low", doc: "The shorter value." },
   },
@@ -106,7 +106,7 @@ export const outbox = transformPlugin({
       default: "(?<routedByValue>.*)",
       importance: "low",
       doc: "Matches its value.",
-      check: wrongPattern,
+      check: patternError,
     },
     "route.topic.replacement": {
       type: "string",

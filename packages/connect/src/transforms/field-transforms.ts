@@ -16,7 +16,7 @@ import {
   withFields,
   withRenamed,
 } from "./structs.ts";
-import { type ConnectRecord, kafkaTransforms, pairOf, type TransformPlugin, transformPlugin } from "./transform.ts";
+import { type ConnectRecord, kafkaTransforms, parsePair, type TransformPlugin, transformPlugin } from "./transform.ts";
 
 /** The syntax V2 of KIP-821: dots separate the names, except between backticks. */
 function pathOf(text: string): string[] {
@@ -127,7 +127,7 @@ const replaceField = transformPlugin({
     ...nullSetting,
   },
   create({ exclude, include, renames, "replace.null.with.default": replacesNull }, side) {
-    const names = new Map(renames.map((each) => pairOf(each, "renames")));
+    const names = new Map(renames.map((each) => parsePair(each, "renames")));
     const isKept = (name: string) => !exclude.includes(name) && (include.length === 0 || include.includes(name));
     const rename = (name: string) => (isKept(name) ? (names.get(name) ?? name) : undefined);
     const schemas = new ChangedSchemas();

@@ -8,7 +8,7 @@ import { timestampConverter } from "./timestamp-converter.ts";
 import type { TransformPlugin } from "./transform.ts";
 
 export { predicates } from "./predicates.ts";
-export type { ConnectRecord, Predicate, Side, Transform, TransformPlugin } from "./transform.ts";
+export type { ConnectRecord, KeyOrValue, Predicate, Transform, TransformPlugin } from "./transform.ts";
 
 export const transforms: readonly TransformPlugin[] = [
   ...recordTransforms,

@@ -42,7 +42,7 @@ function expand(replacement: string, compiled: RE2JS, group: (index: number) => 
 }
 
 /** For `check` of a setting. */
-export function wrongPattern(expression: string): string | undefined {
+export function patternError(expression: string): string | undefined {
   try {
     RE2JS.compile(expression);
     return undefined;

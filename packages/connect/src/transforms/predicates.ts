@@ -1,5 +1,5 @@
 /** Kafka's predicates, which say for which records a transform is applied. */
-import { patternOf, wrongPattern } from "./patterns.ts";
+import { patternError, patternOf } from "./patterns.ts";
 import { type PredicatePlugin, predicatePlugin } from "./transform.ts";
 
 const kafkaPredicates = "org.apache.kafka.connect.transforms.predicates.";
@@ -26,7 +26,7 @@ export const predicates: readonly PredicatePlugin[] = [
   predicatePlugin({
     names: ["TopicNameMatches", `${kafkaPredicates}TopicNameMatches`],
     doc: "Matches records whose topic matches a regular expression.",
-    config: { pattern: { type: "string", importance: "medium", doc: "Matches the whole name.", check: wrongPattern } },
+    config: { pattern: { type: "string", importance: "medium", doc: "Matches the whole name.", check: patternError } },
     create({ pattern }) {
       const compiled = patternOf(pattern);
       return ({ topic }) => compiled.matches(topic);

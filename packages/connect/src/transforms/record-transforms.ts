@@ -2,7 +2,7 @@
 import type { Header, Schema } from "../connector/index.ts";
 import { datePatternOf } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
-import { patternOf, wrongPattern } from "./patterns.ts";
+import { patternError, patternOf } from "./patterns.ts";
 import { ChangedSchemas, fieldOf, fieldsOf, nullSetting, withRenamed } from "./structs.ts";
 import { kafkaTransforms, transformPlugin } from "./transform.ts";
 
@@ -10,7 +10,7 @@ const regexRouter = transformPlugin({
   names: ["RegexRouter", `${kafkaTransforms}RegexRouter`],
   doc: "Renames the topic with a regular expression.",
   config: {
-    regex: { type: "string", importance: "high", doc: "Matches the whole name of the topic.", check: wrongPattern },
+    regex: { type: "string", importance: "high", doc: "Matches the whole name of the topic.", check: patternError },
     replacement: { type: "string", importance: "high", doc: "The new name; $1 is the first group." },
   },
   create({ regex, replacement }) {

@@ -16,7 +16,7 @@ export interface ConnectRecord {
 /** Returns undefined to drop the record. */
 export type Transform = (record: ConnectRecord) => ConnectRecord | undefined;
 export type Predicate = (record: ConnectRecord) => boolean;
-export type Side = "key" | "value";
+export type KeyOrValue = "key" | "value";
 
 interface Named<Definitions extends SettingDefinitions> {
   /** The short name, and the Java classes that it replaces. */
@@ -30,7 +30,7 @@ export interface TransformPlugin<Definitions extends SettingDefinitions = Settin
   /** True for transforms with the classes `…$Key` and `…$Value`. */
   readonly hasSides?: true;
   /** Throws if the settings contradict each other. */
-  readonly create: (config: Settings<Definitions>, side: Side, nowMs: () => number) => Transform;
+  readonly create: (config: Settings<Definitions>, side: KeyOrValue, nowMs: () => number) => Transform;
 }
 
 export interface PredicatePlugin<Definitions extends SettingDefinitions = SettingDefinitions>
@@ -50,7 +50,7 @@ export function predicatePlugin<const Definitions extends SettingDefinitions>(
   return plugin as unknown as PredicatePlugin;
 }
 
-export function pairOf(text: string, setting: string): readonly [string, string] {
+export function parsePair(text: string, setting: string): readonly [string, string] {
   const [from, to, ...others] = text.split(":");
   if (from && to && others.length === 0) return [from.trim(), to.trim()];
   throw new Error(`${text} in ${setting} is not a pair such as a:b.`);

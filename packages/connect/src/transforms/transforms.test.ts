@@ -26,7 +26,7 @@ function recordOf(value: unknown, hasSchema = false): ConnectRecord {
 function chainOf(settings: Readonly<Record<string, string>>) {
   const texts = Object.fromEntries(Object.entries(settings).map(([name, value]) => [`transforms.it.${name}`, value]));
   const chain = recordChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, Date.now);
-  assert.deepEqual(chain.mistakes, []);
+  assert.deepEqual(chain.errors, []);
   return chain.apply;
 }
 

@@ -1,9 +1,9 @@
 /** Checks a connector's name and configuration before they are stored, also at the other system. */
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
-import { messageOf } from "../configuration/describe-settings.ts";
+import { settingErrorText } from "../configuration/describe-settings.ts";
 import { readsDeadLetters } from "../configuration/new-connectors.ts";
 import { ConnectError, reasonOf } from "../connect-error.ts";
-import type { SettingMistake } from "../connector/index.ts";
+import type { SettingError } from "../connector/index.ts";
 import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
 
@@ -11,24 +11,22 @@ import type { ConnectorSetup } from "./connector-setup.ts";
 const checkMsMax = 10_000;
 
 /** Returns all mistakes, also those that only the other system can tell. */
-export async function mistakesOf(
+export async function validateConfiguration(
   setup: ConnectorSetup,
   name: string,
   configuration: ConnectorConfiguration,
-): Promise<readonly SettingMistake[]> {
+): Promise<readonly SettingError[]> {
   const { connector, framework, hide } = configuration;
-  if (configuration.mistakes.length > 0) return configuration.mistakes;
+  if (configuration.errors.length > 0) return configuration.errors;
   const isNewSink = connector.type === "sink" && setup.storage.configurations.get(name) === undefined;
-  const mistakes = isNewSink
-    ? readsDeadLetters(framework).map((each) => ({ ...each, message: hide(each.message) }))
-    : [];
-  if (mistakes.length > 0 || connector.check === undefined) return mistakes;
+  const errors = isNewSink ? readsDeadLetters(framework).map((each) => ({ ...each, message: hide(each.message) })) : [];
+  if (errors.length > 0 || connector.check === undefined) return errors;
   const late = new AbortController();
   const timer = setup.kafka.cluster.world.clock.setTimer(checkMsMax, () => late.abort());
   const own = { ...setup, configuration, connectorName: name, signal: late.signal };
   try {
-    const noAnswer = `The connector has not checked its settings within ${checkMsMax / 1000} s.`;
-    const found = await unlessAborted(late.signal, connector.check(connectorContext(own)), noAnswer);
+    const timeoutError = `The connector has not checked its settings within ${checkMsMax / 1000} s.`;
+    const found = await unlessAborted(late.signal, connector.check(connectorContext(own)), timeoutError);
     return found.map(({ setting, message }) => ({ setting, message: hide(message) }));
   } catch (error) {
     return [{ setting: "connector.class", message: hide(reasonOf(error)) }];
@@ -50,6 +48,6 @@ export function checkName(name: string): void {
 }
 
 /** The message for users. */
-export function invalid(mistakes: readonly SettingMistake[]): string {
-  return `Connector configuration is invalid and contains the following ${mistakes.length} error(s):\n${mistakes.map(messageOf).join("\n")}\nYou can also find the above list of errors at the endpoint \`/connector-plugins/{connectorType}/config/validate\``;
+export function invalidConfigurationError(errors: readonly SettingError[]): string {
+  return `Connector configuration is invalid and contains the following ${errors.length} error(s):\n${errors.map(settingErrorText).join("\n")}\nYou can also find the above list of errors at the endpoint \`/connector-plugins/{connectorType}/config/validate\``;
 }

@@ -3,10 +3,10 @@ import type { Kafka, OffsetToCommit } from "@samsa/client";
 import { readConfiguration } from "../configuration/connector-configuration.ts";
 import { ConnectError, reasonOf } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
-import { type JsonObject, objectIn } from "../storage/json-objects.ts";
+import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
 import type { Storage } from "../storage/storage.ts";
 import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
-import { invalid } from "./check-configuration.ts";
+import { invalidConfigurationError } from "./check-configuration.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
 import { type SinkLag, sinkLag } from "./sink-lag.ts";
 import { clearProblems } from "./stored-problems.ts";
@@ -65,23 +65,23 @@ export class ConnectorOffsets {
     await this.#ended(name, type);
     if (type === "source") {
       const { offsets } = this.#storage;
-      const wanted = entries ?? offsets.of(name).map(({ partition }) => ({ partition, offset: null }));
+      const requested = entries ?? offsets.of(name).map(({ partition }) => ({ partition, offset: null }));
       await this.#storage.storeOffsets(
-        wanted.map(({ partition, offset }) => offsets.record(name, partition, offset ?? undefined)),
+        requested.map(({ partition, offset }) => offsets.record(name, partition, offset ?? undefined)),
       );
       return;
     }
     const groupId = groupOf(name, config);
     const { groups } = this.#kafka.admin();
-    const wanted = entries?.map(sinkOffset);
-    const reset = wanted?.filter(({ offset }) => offset === undefined) ?? (await this.#committed(groupId));
-    const moved = wanted?.filter((entry): entry is OffsetToCommit => entry.offset !== undefined) ?? [];
+    const requested = entries?.map(sinkOffset);
+    const reset = requested?.filter(({ offset }) => offset === undefined) ?? (await this.#committed(groupId));
+    const moved = requested?.filter((entry): entry is OffsetToCommit => entry.offset !== undefined) ?? [];
     const outcomes = [
       ...(reset.length === 0 ? [] : await groups.deleteOffsets(groupId, reset)),
       ...(moved.length === 0 ? [] : await groups.alterOffsets(groupId, moved)),
     ];
     for (const { error } of outcomes) if (error !== undefined) throw error;
-    await this.#resetInTarget(connector, wanted);
+    await this.#resetInTarget(connector, requested);
     if (entries === undefined) await clearProblems(this.#setup, name);
   }
 
@@ -91,9 +91,9 @@ export class ConnectorOffsets {
     partitions: readonly Pick<OffsetToCommit, "topic" | "partition">[] | undefined,
   ): Promise<void> {
     const configuration = await readConfiguration(config, this.#setup);
-    const { connector, mistakes, hide } = configuration;
+    const { connector, errors, hide } = configuration;
     if (connector.type !== "sink" || connector.resetOffsets === undefined) return;
-    if (mistakes.length > 0) throw new ConnectError(400, invalid(mistakes));
+    if (errors.length > 0) throw new ConnectError(400, invalidConfigurationError(errors));
     const timeout = new AbortController();
     const timer = this.#kafka.cluster.world.clock.setTimer(resetMsMax, () => timeout.abort());
     const context = connectorContext({ ...this.#setup, configuration, connectorName: name, signal: timeout.signal });
@@ -119,7 +119,7 @@ function groupOf(name: string, config: ConfiguredConnector["config"]): string {
 
 function sinkOffset({ partition, offset }: OffsetEntry): Omit<OffsetToCommit, "offset"> & { readonly offset?: number } {
   const { kafka_topic: topic, kafka_partition: number } = partition;
-  const next = offset === null ? undefined : Number(objectIn(offset).kafka_offset);
+  const next = offset === null ? undefined : Number(asJsonObject(offset).kafka_offset);
   const isValid = typeof topic === "string" && Number.isSafeInteger(Number(number)) && Number(number) >= 0;
   if (!isValid || (next !== undefined && !(Number.isSafeInteger(next) && next >= 0)))
     throw new ConnectError(

@@ -4,7 +4,7 @@ import type { Logger } from "@samsa/env";
 import type { ConfigurationContext } from "../configuration/connector-configuration.ts";
 import type { MachineAccess } from "../connector/index.ts";
 import type { WorkerGroup } from "../group/worker-group.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import { type State, type Status, statusRecord } from "../storage/statuses.ts";
 import type { Storage } from "../storage/storage.ts";
 
@@ -39,12 +39,15 @@ const ofTask = "task.setting.";
 const className = "task.class";
 
 /** The settings of a task as Kafka stores them: those of its connector, and with a prefix what is only for the task. */
-export function storedTask(config: Texts, own: Texts, plugin: string): Texts {
+export function storedTask(config: StringMap, own: StringMap, plugin: string): StringMap {
   const prefixed = Object.entries(own).map(([name, value]) => [ofTask + name, value]);
   return { ...config, ...Object.fromEntries(prefixed), [className]: plugin.replace(/Connector$/, "Task") };
 }
 
-export function readStoredTask({ [className]: _, ...stored }: Texts): { readonly config: Texts; readonly own: Texts } {
+export function readStoredTask({ [className]: _, ...stored }: StringMap): {
+  readonly config: StringMap;
+  readonly own: StringMap;
+} {
   const config: Record<string, string> = {};
   const own: Record<string, string> = {};
   for (const [name, value] of Object.entries(stored)) {

@@ -7,15 +7,15 @@
  */
 import type { Logger } from "@samsa/env";
 import { type ConnectorConfiguration, readConfiguration } from "../configuration/connector-configuration.ts";
-import { messageOf } from "../configuration/describe-settings.ts";
+import { settingErrorText } from "../configuration/describe-settings.ts";
 import { ConnectError, reasonOf } from "../connect-error.ts";
-import type { ConfiguredConnector, Texts } from "../storage/configurations.ts";
+import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { type State, type Status, statusRecord, topicRecord } from "../storage/statuses.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { runSink } from "../tasks/sink-task.ts";
 import { runSource } from "../tasks/source-task.ts";
-import { aborted, noCounts, type TaskContext, type TaskCounts } from "../tasks/task-context.ts";
+import { noCounts, type TaskContext, type TaskCounts, whenAborted } from "../tasks/task-context.ts";
 import { type ConnectorSetup, readStoredTask, reportState, transactionalIdOf } from "./connector-setup.ts";
 import { clearProblems, withStoredLosses, withStoredProblems } from "./stored-problems.ts";
 
@@ -96,24 +96,24 @@ export class ConnectorTasks {
     }
   }
 
-  async #apply(wanted: ConfiguredConnector | undefined): Promise<void> {
+  async #apply(requested: ConfiguredConnector | undefined): Promise<void> {
     const { group } = this.#setup;
-    const count = wanted?.tasks.length ?? 0;
+    const count = requested?.tasks.length ?? 0;
     const own = group.tasksOf(this.#name).filter((task) => task < count);
-    const isOther = !isSame(wanted, this.#current);
+    const isOther = !isSame(requested, this.#current);
     const given = this.#own.filter((task) => task < count && !own.includes(task));
     await this.#stop(isOther ? this.running : this.running.filter((task) => !own.includes(task)));
-    this.#current = wanted;
+    this.#current = requested;
     this.#own = own;
     for (const task of this.#reports.keys()) if (!own.includes(task)) this.#forget(task, task >= count);
     // Only now may another worker start them.
     if (given.length > 0) group.assignAnew();
-    if (wanted === undefined) return;
+    if (requested === undefined) return;
     // Only the connector is STOPPED, once its tasks are gone. Until then it is still RUNNING.
-    const idle = wanted.target === "PAUSED" ? "PAUSED" : "UNASSIGNED";
+    const idle = requested.target === "PAUSED" ? "PAUSED" : "UNASSIGNED";
     for (const task of own) {
       if (this.#tasks.has(task)) continue;
-      if (wanted.target === "STARTED") await this.#start(wanted, task);
+      if (requested.target === "STARTED") await this.#start(requested, task);
       else if (this.#reports.get(task)?.state !== idle) this.#report(task, idle, undefined);
     }
   }
@@ -124,8 +124,8 @@ export class ConnectorTasks {
     if (config["connector.class"] === undefined) return;
     try {
       const configuration = await readConfiguration(config, this.#setup);
-      const { mistakes, plugin } = configuration;
-      if (mistakes.length > 0) throw new ConnectError(400, mistakes.map(messageOf).join("\n"));
+      const { errors, plugin } = configuration;
+      if (errors.length > 0) throw new ConnectError(400, errors.map(settingErrorText).join("\n"));
       if (this.#reports.get(task)?.state !== "UNASSIGNED") this.#report(task, "UNASSIGNED", undefined);
       if (plugin.type === "source" && mustFence) return;
       this.#tasks.set(task, this.#run(configuration, task, own));
@@ -135,7 +135,7 @@ export class ConnectorTasks {
     }
   }
 
-  #run(configuration: ConnectorConfiguration, task: number, settings: Texts): Started {
+  #run(configuration: ConnectorConfiguration, task: number, settings: StringMap): Started {
     const { kafka, storage, group, access } = this.#setup;
     const { connector, hide } = configuration;
     const { clock } = kafka.cluster.world;
@@ -170,9 +170,9 @@ export class ConnectorTasks {
         const transactionalId = transactionalIdOf(this.#setup, this.#name, task);
         const stillCurrent = async (): Promise<void> => {
           await storage.configurationsCaughtUp();
-          const wanted = storage.configurations.get(this.#name);
+          const requested = storage.configurations.get(this.#name);
           // The change that has replaced this task stops it.
-          if (!isSame(wanted, startedFor)) await aborted(signal);
+          if (!isSame(requested, startedFor)) await whenAborted(signal);
         };
         const { reportLoss, progress: ofSource } = withStoredLosses(this.#setup, own, progress);
         const options = { connector, storage: storage.ofSources, transactionalId, stillCurrent, reportLoss };

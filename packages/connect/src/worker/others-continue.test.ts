@@ -42,8 +42,8 @@ async function lettersIn({ kafka }: TestWorker, topic: string, count: number) {
   const letters: { readonly value: string | undefined; readonly reason: string; readonly place: string }[] = [];
   for await (const { value, headers } of consumer) {
     const of = (name: string) => String(headers[`__connect.errors.${name}`]);
-    const place = `${of("topic")} ${of("offset")} ${of("stage")}`;
-    letters.push({ value: value?.toString(), reason: of("exception.message"), place });
+    const location = `${of("topic")} ${of("offset")} ${of("stage")}`;
+    letters.push({ value: value?.toString(), reason: of("exception.message"), place: location });
     if (letters.length === count) break;
   }
   await consumer.close();
@@ -64,7 +64,7 @@ test("rows rejected by a source or a topic go to the dead letter queue, and the 
   assert.deepEqual(await valuesOf("small", 2), [7, 9]);
   const letters = await lettersIn(opened, "rows-letters", 3);
   assert.deepEqual(
-    letters.map(({ value, place }) => [value?.length, place]),
+    letters.map(({ value, place: location }) => [value?.length, location]),
     [
       [1, "rows undefined TASK_POLL"],
       [1, "not a topic undefined KAFKA_PRODUCE"],
@@ -102,7 +102,9 @@ test("a sink skips the records and the topic that it rejects and keeps running",
     written.toSorted(),
     [0, 1, 2, 3, 4, 5, 6, 8, 9].map((number) => `right-table ${number}`),
   );
-  assert.ok(letters.some(({ reason, place }) => reason === "7 is taken" && place === "right-table 7 TASK_PUT"));
+  assert.ok(
+    letters.some(({ reason, place: location }) => reason === "7 is taken" && location === "right-table 7 TASK_PUT"),
+  );
   assert.equal(letters.filter(({ reason }) => reason === "no such table").length, 10);
   assert.ok(batches < 60, `${batches} calls for 20 records`);
   await opened.worker.delete("tables");

@@ -17,9 +17,9 @@ import type { ObjectStore } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { type RunningNode, startNode } from "samsa";
 import { type SinkRecord, sink } from "../connector/index.ts";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
-import { quickMirror } from "../testing/two-clusters.ts";
+import { fastMirrorSettings } from "../testing/two-clusters.ts";
 
 const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
 const rounds = Number(process.env.SAMSA_ROUNDS ?? 1);
@@ -65,7 +65,7 @@ after(async () => {
 });
 
 interface Subject {
-  readonly config: Texts;
+  readonly config: StringMap;
   write(values: readonly string[]): Promise<void> | void;
   recreate(): Promise<void> | void;
   delivered(): readonly string[];
@@ -137,7 +137,7 @@ const subjects: Readonly<Record<string, (name: string) => Promise<Subject>>> = {
   FileStreamSinkConnector: fileSink,
   async mirror(name) {
     await topicIn(opened.kafka, name);
-    const config = { ...quickMirror, "source.cluster.bootstrap.servers": other.bootstrapServers, topics: name };
+    const config = { ...fastMirrorSettings, "source.cluster.bootstrap.servers": other.bootstrapServers, topics: name };
     return { config, ...(await topicIn(source, name)), delivered: collected(name) };
   },
   async http(name) {

@@ -1,6 +1,6 @@
 /** The lag of a sink: the records of its topics after the offsets of its group. */
 import type { Kafka } from "@samsa/client";
-import type { Texts } from "../storage/configurations.ts";
+import type { StringMap } from "../storage/configurations.ts";
 import { patternOf } from "../transforms/patterns.ts";
 
 export interface SinkLag {
@@ -10,7 +10,7 @@ export interface SinkLag {
 }
 
 /** Rejects if the lag of a partition is unknown. A partition without a committed offset counts from its start. */
-export async function sinkLag(kafka: Kafka, groupId: string, config: Texts): Promise<SinkLag> {
+export async function sinkLag(kafka: Kafka, groupId: string, config: StringMap): Promise<SinkLag> {
   const { groups, records } = kafka.admin();
   const [partitions, committed] = await Promise.all([partitionsOf(kafka, config), groups.offsets(groupId)]);
   const offsets = new Map(committed.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
@@ -34,7 +34,7 @@ export async function sinkLag(kafka: Kafka, groupId: string, config: Texts): Pro
   };
 }
 
-async function partitionsOf(kafka: Kafka, config: Texts): Promise<{ topic: string; partition: number }[]> {
+async function partitionsOf(kafka: Kafka, config: StringMap): Promise<{ topic: string; partition: number }[]> {
   const { topics } = kafka.admin();
   const regex = config["topics.regex"]?.trim() ?? "";
   const names = new Set((config.topics ?? "").split(",").flatMap((name) => name.trim() || []));

@@ -28,7 +28,9 @@ export function withStoredProblems(
       if (reason === undefined || problems.includes(hide(reason))) return;
       problems = [hide(reason), ...problems].slice(0, storedMax);
       const record = storage.offsets.record(connector, partitionOf(task), { problems: JSON.stringify(problems) });
-      storage.storeOffsets([record]).catch((error) => logger.warn(`A problem report could not be stored: ${reasonOf(error)}`));
+      storage
+        .storeOffsets([record])
+        .catch((error) => logger.warn(`A problem report could not be stored: ${reasonOf(error)}`));
       show();
     },
   };
@@ -62,5 +64,7 @@ export async function clearProblems(
     .filter(({ partition }) => partition.samsa === "problems" && (task ?? partition.task) === partition.task)
     .map(({ partition }) => storage.offsets.record(connector, partition, undefined));
   if (records.length === 0) return;
-  await storage.storeOffsets(records).catch((error) => logger.warn(`A problem report could not be cleared: ${reasonOf(error)}`));
+  await storage
+    .storeOffsets(records)
+    .catch((error) => logger.warn(`A problem report could not be cleared: ${reasonOf(error)}`));
 }

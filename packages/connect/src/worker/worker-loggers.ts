@@ -1,7 +1,7 @@
 /** The levels of the worker's loggers, and when they were changed. */
 import { type Clock, type LoggerLevel, type LoggerLevels, loggerLevels, rootLogger } from "@samsa/env";
 
-export interface ShownLogger {
+export interface LoggerInfo {
   readonly level: LoggerLevel;
   readonly last_modified: number | null;
 }
@@ -22,7 +22,7 @@ export class WorkerLoggers {
     return [rootLogger, ...others.toSorted()];
   }
 
-  shown(name: string): ShownLogger {
+  shown(name: string): LoggerInfo {
     return { level: this.#levels?.levelOf(name) ?? "INFO", last_modified: this.#changedMs.get(name) ?? null };
   }
 
@@ -40,6 +40,6 @@ export class WorkerLoggers {
 
 /** Returns undefined if there is no such level. */
 export function levelNamed(text: unknown): LoggerLevel | undefined {
-  const wanted = String(text ?? "").toUpperCase();
-  return loggerLevels.find((each) => each === wanted);
+  const requested = String(text ?? "").toUpperCase();
+  return loggerLevels.find((each) => each === requested);
 }

@@ -11,27 +11,27 @@ import { withCreationDefaults } from "../configuration/new-connectors.ts";
 import type { Plugins } from "../configuration/plugins.ts";
 import type { Secrets } from "../configuration/secrets.ts";
 import { ConnectError } from "../connect-error.ts";
-import type { MachineAccess, SettingMistake } from "../connector/index.ts";
+import type { MachineAccess, SettingError } from "../connector/index.ts";
 import type { WorkerAddress } from "../group/group-messages.ts";
-import { OtherWorker, WorkerGroup } from "../group/worker-group.ts";
+import { NotOwnerError, WorkerGroup } from "../group/worker-group.ts";
 import {
   type ConfiguredConnector,
   connectorRecord,
   levelRecord,
-  type RestartWish,
+  type RestartRequest,
   restartRecord,
+  type StringMap,
   type TargetState,
-  type Texts,
   targetRecord,
 } from "../storage/configurations.ts";
 import { topicRecord } from "../storage/statuses.ts";
 import { Storage, type StorageTopics } from "../storage/storage.ts";
 import type { TaskCounts } from "../tasks/task-context.ts";
-import { checkName, invalid, mistakesOf } from "./check-configuration.ts";
+import { checkName, invalidConfigurationError, validateConfiguration } from "./check-configuration.ts";
 import { ConnectorOffsets } from "./connector-offsets.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
 import { ConnectorTasks } from "./connector-tasks.ts";
-import { Leading } from "./leading.ts";
+import { WorkerLeader } from "./worker-leader.ts";
 import { levelNamed, WorkerLoggers } from "./worker-loggers.ts";
 
 export interface WorkerOptions {
@@ -40,9 +40,9 @@ export interface WorkerOptions {
   readonly plugins: Plugins;
   readonly secrets: Secrets;
   /** Converters for connectors that set none. */
-  readonly defaults: Texts;
+  readonly defaults: StringMap;
   /** The settings of converters for the registry that applies where `schema.registry.url` is not set. */
-  readonly registry?: Texts | undefined;
+  readonly registry?: StringMap | undefined;
   readonly groupId: string;
   readonly topics: StorageTopics;
   /** After this time without an answer, a worker's tasks move to others; 10 seconds by default. */
@@ -52,7 +52,7 @@ export interface WorkerOptions {
 
 const connectorsMax = 10_000;
 /** As Kafka's workers. */
-const usualSessionMs = 10_000;
+const defaultSessionMs = 10_000;
 
 export class Worker {
   readonly plugins: Plugins;
@@ -64,12 +64,12 @@ export class Worker {
   readonly #logger: Logger;
   readonly #setup: ConnectorSetup;
   readonly #connectors = new Map<string, ConnectorTasks>();
-  readonly #leading: Leading;
+  readonly #leading: WorkerLeader;
   #isOpen = false;
 
   constructor({ connection, world, topics, ...options }: WorkerOptions) {
     const { logger } = world;
-    const { groupId, sessionTimeoutMs = usualSessionMs } = options;
+    const { groupId, sessionTimeoutMs = defaultSessionMs } = options;
     this.#kafka = new Kafka({ ...connection, logger, world });
     this.#logger = logger;
     this.plugins = options.plugins;
@@ -98,7 +98,7 @@ export class Worker {
     });
     const { storage, group } = this;
     this.#setup = { ...options, world, kafka: this.#kafka, logger, storage, group };
-    this.#leading = new Leading(this.#setup);
+    this.#leading = new WorkerLeader(this.#setup);
     this.offsets = new ConnectorOffsets(this.#setup, (name, type) => this.#leading.ended(name, type));
   }
 
@@ -141,7 +141,7 @@ export class Worker {
    */
   async configure(
     name: string,
-    config: Texts,
+    config: StringMap,
     how: { readonly mustBeNew?: boolean; readonly initialState?: TargetState | undefined } = {},
   ): Promise<boolean> {
     checkName(name);
@@ -150,8 +150,8 @@ export class Worker {
     await this.group.requireLeader();
     const complete = withCreationDefaults({ ...config, name }, this.storage.configurations.get(name)?.config);
     const configuration = await readConfiguration(complete, this.#setup);
-    const mistakes = await mistakesOf(this.#setup, name, configuration);
-    if (mistakes.length > 0) throw new ConnectError(400, invalid(mistakes));
+    const errors = await validateConfiguration(this.#setup, name, configuration);
+    if (errors.length > 0) throw new ConnectError(400, invalidConfigurationError(errors));
     const isCreated = await this.storage.configure(async (write) => {
       const isNew = this.storage.configurations.get(name) === undefined;
       if (how.mustBeNew === true && !isNew) throw new ConnectError(409, `Connector ${name} already exists`);
@@ -167,14 +167,14 @@ export class Worker {
   }
 
   /** For `validate`. The configuration may be incomplete. */
-  async validate(config: Texts): Promise<{
+  async validate(config: StringMap): Promise<{
     readonly configuration: ConnectorConfiguration;
-    readonly mistakes: readonly SettingMistake[];
+    readonly errors: readonly SettingError[];
   }> {
     const { name = "" } = config;
     const complete = withCreationDefaults(config, this.storage.configurations.get(name)?.config);
     const configuration = await readConfiguration(complete, this.#setup);
-    return { configuration, mistakes: await mistakesOf(this.#setup, name, configuration) };
+    return { configuration, errors: await validateConfiguration(this.#setup, name, configuration) };
   }
 
   setTarget(name: string, target: TargetState): Promise<void> {
@@ -191,7 +191,7 @@ export class Worker {
     });
   }
 
-  restart(wish: RestartWish): Promise<void> {
+  restart(wish: RestartRequest): Promise<void> {
     return this.storage.configure(async (write) => {
       this.connector(wish.connector);
       await write([restartRecord(wish)]);
@@ -206,7 +206,7 @@ export class Worker {
       const worker = this.group.workers.find((each) => each.workerId === workerId);
       if (worker === undefined)
         throw new ConnectError(409, `The task ${name}-${task} is not assigned to a worker at the moment.`);
-      throw new OtherWorker(worker);
+      throw new NotOwnerError(worker);
     }
     await this.#connectors.get(name)?.restartTask(task);
   }
@@ -252,7 +252,7 @@ export class Worker {
     return found;
   }
 
-  #restart({ connector, includeTasks, onlyFailed }: RestartWish): void {
+  #restart({ connector, includeTasks, onlyFailed }: RestartRequest): void {
     // Wishes from before the start of this worker are fulfilled by it.
     if (!this.#isOpen) return;
     void this.#connectors.get(connector)?.restart(onlyFailed || !includeTasks);

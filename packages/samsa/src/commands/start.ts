@@ -13,7 +13,7 @@ import { metricsSettingsOf, NodeServers, requestOfOptions } from "@samsa/servers
 import { idleRatioOfProcess } from "@samsa/servers/idle-ratio";
 import { type LogFormat, type LogLevel, type LogLines, logToOutput } from "@samsa/servers/log-lines";
 import { machineNameFor } from "@samsa/servers/machine-name";
-import { openWatchPort } from "@samsa/servers/open-watch-port";
+import { openMonitoringPort } from "@samsa/servers/open-watch-port";
 import { sendReady, stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { growDescriptorTable } from "../process/descriptor-table.ts";
 import { setFlagsForLongRun } from "../process/engine-flags.ts";
@@ -153,7 +153,7 @@ function withRemoteStorage(options: StartOptions): StartOptions {
 async function openWatch(node: Node, servers: NodeServers, config: BrokerConfig, logger: Logger): Promise<void> {
   const settings = metricsSettingsOf(config.layers.fixed);
   try {
-    const port = await openWatchPort(settings, { node: servers.watched(node), config });
+    const port = await openMonitoringPort(settings, { node: servers.watched(node), config });
     if (port === undefined) return;
     logger.info(`Metrics are at ${port.address}`);
     void node.stopped.then(() => port.close());

@@ -18,7 +18,7 @@ import {
   readListeners,
 } from "@samsa/metadata/configuration";
 import { tablesLocationKey } from "@samsa/servers";
-import { isOpenToAll } from "@samsa/servers/machine-name";
+import { isWildcardAddress } from "@samsa/servers/machine-name";
 import { readTokenKeys } from "../logins/token-keys.ts";
 import { openFilesMax } from "../process/open-files.ts";
 import { remoteStorageOf } from "./remote-storage.ts";
@@ -98,7 +98,7 @@ function encryptedAt(all: BrokerListeners): Required<NodeConfig>["encryptedAt"] 
 }
 
 function advertisedListener({ name, host, port }: ListenerEndpoint, machineName: string): AdvertisedListener {
-  return { name, host: isOpenToAll(host) ? machineName : host, port };
+  return { name, host: isWildcardAddress(host) ? machineName : host, port };
 }
 
 /** Returns the name, host and port at which each controller listener of this node can be reached. */

@@ -5,15 +5,15 @@
 import { commandPrefix } from "@samsa/commands/calling";
 import { type BrokerConfig, readListeners } from "@samsa/metadata/configuration";
 import { exposedServers } from "@samsa/servers";
-import { isLoopback, letsAnybodyIn, strangersMayDoAll } from "@samsa/servers/open-listener";
+import { allowsAnonymous, anonymousHasFullAccess, isLoopback } from "@samsa/servers/open-listener";
 
 /**
  * Returns one sentence that lists the open ports and the remedy; none if only this machine has access without a login.
  * `config` must be validated. `requested`: the names of the servers that flags have requested.
  */
 export function openAccessWarnings(config: BrokerConfig, requested: readonly string[] = []): readonly string[] {
-  if (!strangersMayDoAll(config)) return [];
-  const unguarded = readListeners(config).listeners.filter((listener) => letsAnybodyIn(config, listener));
+  if (!anonymousHasFullAccess(config)) return [];
+  const unguarded = readListeners(config).listeners.filter((listener) => allowsAnonymous(config, listener));
   const servers = exposedServers(config, requested);
   const open = [...unguarded, ...servers].filter(({ host }) => !isLoopback(host));
   if (open.length === 0) return [];

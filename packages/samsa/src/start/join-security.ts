@@ -19,7 +19,7 @@ import {
   readListeners,
   usesSasl,
 } from "@samsa/metadata/configuration";
-import { isOpenToAll, machineNameFor } from "@samsa/servers/machine-name";
+import { isWildcardAddress, machineNameFor } from "@samsa/servers/machine-name";
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -173,7 +173,7 @@ export async function checkCertificateHost(config: BrokerConfig): Promise<void> 
   const certificate = new X509Certificate(cert);
   const machineName = await machineNameFor(config);
   for (const { host: advertised } of encrypted) {
-    const host = isOpenToAll(advertised) ? machineName : advertised;
+    const host = isWildcardAddress(advertised) ? machineName : advertised;
     if ((isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined) continue;
     throw new StartError(
       `The node's certificate is not valid for ${host}, so other nodes would reject it. Change ssl.keystore.location, or the host in advertised.listeners.`,

@@ -13,7 +13,7 @@ import { createRealWorld, type Logger, realNowMs, runningDate, type World } from
 import { addressKeys, metricsKeys, metricsSettingsOf, NodeServers, serverTable } from "@samsa/servers";
 import { createLogLines } from "@samsa/servers/log-lines";
 import { machineNameFor } from "@samsa/servers/machine-name";
-import { openWatchPort } from "@samsa/servers/open-watch-port";
+import { openMonitoringPort } from "@samsa/servers/open-watch-port";
 import { functions } from "../generated/calls.ts";
 import { nodeConfigOf } from "../settings/node-config.ts";
 import { oneReplicaSettings } from "../settings/one-node-defaults.ts";
@@ -209,7 +209,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     await servers.start(node).catch(orStop);
     const { urls } = servers;
     const metricsSettings = metricsSettingsOf(config.layers.fixed);
-    const watch = await openWatchPort(metricsSettings, { node: servers.watched(node), config }).catch(
+    const watch = await openMonitoringPort(metricsSettings, { node: servers.watched(node), config }).catch(
       (error: unknown) =>
         orStop(new StartError(`The metrics cannot be served on port ${metricsSettings.port}`, { cause: error })),
     );

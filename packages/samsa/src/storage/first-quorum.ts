@@ -6,7 +6,7 @@ import { lookup } from "node:dns/promises";
 import { hostname, networkInterfaces } from "node:os";
 import { StartError } from "@samsa/commands/calling";
 import { type BrokerConfig, parseBootstrapServers, readListeners } from "@samsa/metadata/configuration";
-import { isOpenToAll } from "@samsa/servers/machine-name";
+import { isWildcardAddress } from "@samsa/servers/machine-name";
 
 interface Server {
   readonly host: string;
@@ -35,7 +35,7 @@ async function isOwn(server: Server, config: BrokerConfig, addressesOf: typeof r
   // A controller with port 0 gets a free port, so any port of this host stands for itself.
   const listening = own.filter(({ port }) => port === server.port || port === 0);
   if (listening.length === 0) return false;
-  const isOpen = listening.some(({ host }) => isOpenToAll(host));
+  const isOpen = listening.some(({ host }) => isWildcardAddress(host));
   if (isOpen && server.host === hostname()) return true;
   const requested = await addressesOf(server.host);
   const ownAddresses = isOpen

@@ -1,8 +1,8 @@
 /** A request to the worker, and how endpoints answer it. */
-import { ConnectError, type JsonObject, objectIn, reasonOf, type Worker } from "@samsa/connect";
+import { asJsonObject, ConnectError, type JsonObject, reasonOf, type Worker } from "@samsa/connect";
 import type { FastifyRequest } from "fastify";
 
-export interface Answer {
+export interface RestResponse {
   readonly status: number;
   /** Null for an answer without a body. */
   readonly body: unknown;
@@ -10,22 +10,22 @@ export interface Answer {
   readonly location?: string;
 }
 
-export function ok(body: unknown): Answer {
+export function ok(body: unknown): RestResponse {
   return { status: 200, body };
 }
 
-export const done: Answer = { status: 204, body: null };
-export const accepted: Answer = { status: 202, body: null };
+export const noContent: RestResponse = { status: 204, body: null };
+export const accepted: RestResponse = { status: 202, body: null };
 
 /** Asks all other workers. Returns the answers of those that answer soon. */
-export type Look = <Found>(path: string) => Promise<readonly Found[]>;
+export type QueryOtherWorkers = <Found>(path: string) => Promise<readonly Found[]>;
 
 export class ConnectCall {
   readonly worker: Worker;
-  readonly look: Look;
+  readonly look: QueryOtherWorkers;
   readonly #request: FastifyRequest;
 
-  constructor(request: FastifyRequest, worker: Worker, look: Look) {
+  constructor(request: FastifyRequest, worker: Worker, look: QueryOtherWorkers) {
     this.worker = worker;
     this.look = look;
     this.#request = request;
@@ -46,16 +46,16 @@ export class ConnectCall {
     return value === undefined ? [] : typeof value === "string" ? [value] : value;
   }
 
-  flag(name: string, usual = false): boolean {
+  flag(name: string, defaultValue = false): boolean {
     const [value] = this.query(name);
-    return value === undefined ? usual : value.toLowerCase() === "true";
+    return value === undefined ? defaultValue : value.toLowerCase() === "true";
   }
 
   get body(): JsonObject {
     const { body: given } = this.#request;
     // kc sends a configuration to validate as a JSON text within a JSON text.
     const body = typeof given === "string" ? parsedBody(given) : given;
-    if (typeof body === "object" && body !== null && !Array.isArray(body)) return objectIn(body);
+    if (typeof body === "object" && body !== null && !Array.isArray(body)) return asJsonObject(body);
     throw new ConnectError(500, "The request needs a JSON object as its body.");
   }
 }
@@ -71,6 +71,6 @@ export function parsedBody(text: string): unknown {
 }
 
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
-export type Route = (method: Method, path: string, answer: (call: ConnectCall) => Promise<Answer>) => void;
+export type Route = (method: Method, path: string, respond: (call: ConnectCall) => Promise<RestResponse>) => void;
 /** Adds the routes of one subject. */
-export type Serve = (route: Route) => void;
+export type RegisterRoutes = (route: Route) => void;

@@ -2,18 +2,18 @@
 import { KafkaError } from "@samsa/client";
 import type { ConnectError } from "@samsa/connect";
 
-export interface FailedAnswer {
+export interface ErrorResponse {
   readonly status: number;
   readonly failure: { readonly error_code: number; readonly message: string };
 }
 
-export function failureOf(error: unknown): FailedAnswer {
+export function errorResponseOf(error: unknown): ErrorResponse {
   // Errors of fastify have a status of their own, and do not pass `Error.isError`.
   const { message = String(error), statusCode = 500 } = (error ?? {}) as Partial<ConnectError>;
-  if (KafkaError.is(error)) return answer(500, `The cluster does not respond: ${message}`);
-  return answer(statusCode, message);
+  if (KafkaError.is(error)) return response(500, `The cluster does not respond: ${message}`);
+  return response(statusCode, message);
 }
 
-function answer(status: number, message: string): FailedAnswer {
+function response(status: number, message: string): ErrorResponse {
   return { status, failure: { error_code: status, message } };
 }

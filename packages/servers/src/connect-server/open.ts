@@ -2,32 +2,32 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { shownAddress } from "@samsa/commands/terminal";
-import { builtInConnectors, ConnectError, Plugins, type Texts, Worker } from "@samsa/connect";
+import { builtInConnectors, ConnectError, Plugins, type StringMap, Worker } from "@samsa/connect";
 import type { Logger } from "@samsa/env";
 import packageJson from "../../package.json" with { type: "json" };
 import { listenAt } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
 import type { OpenServer, ServerContext, Sibling } from "../server-setup/setup.ts";
-import { hostForOthers } from "../settings/machine-name.ts";
+import { advertisedHost } from "../settings/machine-name.ts";
 import { allowedPathIn, secretsOf } from "./allowed-files.ts";
 import { allowedAddressIn } from "./allowed-ports.ts";
+import { loadCustomConnectors } from "./custom-connectors.ts";
 import type { ConnectSettings } from "./definition.ts";
+import { createAuthenticator } from "./login.ts";
 import { objectStoresOf } from "./object-stores.ts";
-import { ownConnectors } from "./own-connectors.ts";
 import { createConnectServer } from "./server.ts";
-import { signInAt } from "./sign-in.ts";
 import { workerProperties } from "./worker-properties.ts";
 
 const { version } = packageJson;
 
 export async function open(
-  { world, host, own, people, certificate, siblings, http }: ServerContext,
+  { world, host, own, sessions, certificate, siblings, http }: ServerContext,
   options: ConnectSettings & Pick<ServerCommandOptions, "commandConfig" | "endpoint">,
 ): Promise<OpenServer> {
   const { commandConfig, endpoint } = options;
   const properties = workerProperties(commandConfig);
   const plugins = new Plugins(
-    [...(await ownConnectors(options.connectors ?? [], options.files ?? [])), ...builtInConnectors(version)],
+    [...(await loadCustomConnectors(options.connectors ?? [], options.files ?? [])), ...builtInConnectors(version)],
     version,
   );
   const secrets = secretsOf(options.secretEnv ?? [], options.secretFile ?? []);
@@ -43,15 +43,15 @@ export async function open(
     await worker.close().catch(() => {});
     throw error instanceof ConnectError ? new StartError(error.message, { cause: error }) : error;
   });
-  const server = createConnectServer({ ...http, worker, signIn: signInAt(people), version });
+  const server = createConnectServer({ ...http, worker, authenticate: createAuthenticator(sessions), version });
   outliveConnectors(world.logger);
   return {
     listen: (address) => listenAt(server, address),
     async ready(bound) {
-      const workerId = endpoint ?? shownAddress({ host: await hostForOthers(host), port: bound });
+      const workerId = endpoint ?? shownAddress({ host: await advertisedHost(host), port: bound });
       worker.join({ workerId, url: `${certificate === undefined ? "http" : "https"}://${workerId}` });
       const connectors = worker.names.length;
-      return { message: "The Connect worker is ready", connectors, signIn: people !== undefined };
+      return { message: "The Connect worker is ready", connectors, signIn: sessions !== undefined };
     },
     async close() {
       await server.close();
@@ -61,7 +61,7 @@ export async function open(
 }
 
 /** The settings of converters for the registry of the same node. */
-function registrySettingsOf(registry: Sibling | undefined): Texts | undefined {
+function registrySettingsOf(registry: Sibling | undefined): StringMap | undefined {
   if (registry === undefined) return undefined;
   const { ca } = registry.url.startsWith("https:") ? (registry.tls() ?? {}) : {};
   return {

@@ -2,10 +2,10 @@
 import { ConnectError, type WorkerAddress } from "@samsa/connect";
 import type { TlsOptions } from "@samsa/env";
 import {
-  type ForwardedAnswer,
+  type ForwardedResponse,
   type ForwardedUser,
+  ForwardingError,
   forwardRequest,
-  NotForwarded,
   type RequestToForward,
 } from "../http-security/forward-request.ts";
 
@@ -32,11 +32,11 @@ export class OtherWorkers {
     body: string,
     { workerId, url }: WorkerAddress,
     user: ForwardedUser,
-  ): Promise<ForwardedAnswer> {
+  ): Promise<ForwardedResponse> {
     try {
-      return await this.#ask(request, body, { url, answerMsMax: changeMsMax }, user);
+      return await this.#request(request, body, { url, timeoutMs: changeMsMax }, user);
     } catch (error) {
-      if (!(error instanceof NotForwarded)) throw error;
+      if (!(error instanceof ForwardingError)) throw error;
       throw new ConnectError(503, `The request could not be forwarded to the worker ${workerId}: ${error.message}`);
     }
   }
@@ -48,21 +48,21 @@ export class OtherWorkers {
     { headers }: Pick<RequestToForward, "headers">,
     user: ForwardedUser,
   ): Promise<readonly Answer[]> {
-    const answers = workers.map(async ({ url }): Promise<readonly Answer[]> => {
+    const responses = workers.map(async ({ url }): Promise<readonly Answer[]> => {
       const request = { method: "GET", url: path, headers };
-      const { status, body } = await this.#ask(request, "", { url, answerMsMax: lookMsMax }, user);
+      const { status, body } = await this.#request(request, "", { url, timeoutMs: lookMsMax }, user);
       return status === 200 ? [JSON.parse(body) as Answer] : [];
     });
-    return (await Promise.allSettled(answers)).flatMap((each) => (each.status === "fulfilled" ? each.value : []));
+    return (await Promise.allSettled(responses)).flatMap((each) => (each.status === "fulfilled" ? each.value : []));
   }
 
-  #ask(
+  #request(
     request: RequestToForward,
     body: string,
-    { url, answerMsMax }: { readonly url: string; readonly answerMsMax: number },
+    { url, timeoutMs }: { readonly url: string; readonly timeoutMs: number },
     user: ForwardedUser,
-  ): Promise<ForwardedAnswer> {
-    const how = { tls: this.#tls, answerMsMax, hidesPasswords: true, contentType: jsonType, forwardedHeader };
+  ): Promise<ForwardedResponse> {
+    const how = { tls: this.#tls, timeoutMs, hidesPasswords: true, contentType: jsonType, forwardedHeader };
     return forwardRequest(request, body, url, how, user);
   }
 }

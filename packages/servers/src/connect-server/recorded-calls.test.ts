@@ -3,7 +3,7 @@
  * `testdata/kafka-connect-rest.jsonl` has them in order: first about `shop`, a connector of Debezium, which has a
  * stand-in with the same settings here; then about Kafka's connectors for files.
  */
-import { sleep } from "@samsa/env";
+
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,9 +11,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { type SourceOffset, source } from "@samsa/connect/connector";
 import { openTestWorker } from "@samsa/connect/testing";
+import { sleep } from "@samsa/env";
 import { startNode } from "samsa";
+import { createAuthenticator } from "./login.ts";
 import { createConnectServer } from "./server.ts";
-import { signInAt } from "./sign-in.ts";
 
 interface Recorded {
   readonly method: string;
@@ -85,11 +86,11 @@ function validated({ error_count: count, configs }: Validated): unknown {
   return { count, wrong: wrong.toSorted(), fields };
 }
 
-function shapeOf({ path }: Recorded, answer: unknown): unknown {
-  if (path.endsWith("/config/validate")) return validated(answer as Validated);
+function shapeOf({ path }: Recorded, response: unknown): unknown {
+  if (path.endsWith("/config/validate")) return validated(response as Validated);
   if (path === "/connector-plugins/JsonConverter/config")
-    return comparable((answer as readonly { readonly name: string }[]).find(({ name }) => name === "schemas.enable"));
-  return comparable(answer);
+    return comparable((response as readonly { readonly name: string }[]).find(({ name }) => name === "schemas.enable"));
+  return comparable(response);
 }
 
 test("requests recorded from Kafka Connect get the same status codes, fields and states", async (context) => {
@@ -109,31 +110,31 @@ test("requests recorded from Kafka Connect get the same status codes, fields and
   await kafka.admin().topics.create([{ name: "files", partitions: 1 }]);
   const server = createConnectServer({
     worker,
-    signIn: signInAt(undefined),
+    authenticate: createAuthenticator(undefined),
     version: "test",
   });
   context.after(() => server.close());
   const address = await server.listen({ host: "127.0.0.1", port: 0 });
-  const ask = async ({ method, path, body }: Pick<Recorded, "method" | "path" | "body">) => {
+  const request = async ({ method, path, body }: Pick<Recorded, "method" | "path" | "body">) => {
     const text = typeof body === "string" ? body : JSON.stringify(body);
     const response = await fetch(address + path, { method, ...(body === null ? {} : { body: text }) });
-    const answered = await response.text();
-    const answer: unknown = answered === "" ? null : JSON.parse(answered);
-    return { status: response.status, location: response.headers.get("location"), answer };
+    const responded = await response.text();
+    const result: unknown = responded === "" ? null : JSON.parse(responded);
+    return { status: response.status, location: response.headers.get("location"), answer: result };
   };
   const first = recorded.find(({ status, path }) => status === 409 && path === "/connectors");
-  assert.equal((await ask({ method: "POST", path: "/connectors", body: first?.body })).status, 201);
+  assert.equal((await request({ method: "POST", path: "/connectors", body: first?.body })).status, 201);
   await opened.reaches("shop", "RUNNING", 0);
   for (const call of recorded) {
     const expected = shapeOf(call, call.answer);
     const endMs = clock.monotonicMs() + settledMsMax;
     for (;;) {
-      const { status, location, answer } = await ask(call);
-      const what = `${call.method} ${call.path}: ${JSON.stringify(answer)}`;
+      const { status, location, answer: response } = await request(call);
+      const what = `${call.method} ${call.path}: ${JSON.stringify(response)}`;
       try {
         assert.equal(status, call.status, what);
         assert.equal(location?.replace(address, ""), call.location?.replace(/^http:\/\/[^/]+/, ""), what);
-        assert.partialDeepStrictEqual(shapeOf(call, answer), expected, what);
+        assert.partialDeepStrictEqual(shapeOf(call, response), expected, what);
         break;
       } catch (error) {
         // States and offsets follow a change; everything else is answered at once.

@@ -12,9 +12,9 @@ import { openService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { allClusterCommands } from "samsa/cluster-commands";
 import { connectWorkers } from "../console/connect-worker.ts";
-import { connectAsker } from "../sql-server/connect-asker.ts";
+import { connectRequesterFactory } from "../sql-server/connect-requester.ts";
+import { createAuthenticator } from "./login.ts";
 import { createConnectServer } from "./server.ts";
-import { signInAt } from "./sign-in.ts";
 
 const decimals = { type: "string", default: "precise" } as const;
 const prices = source({
@@ -34,27 +34,31 @@ test("four ways of creating a connector give the same result, and a Java class n
     connectors: { prices },
     replaces: { prices: [javaClass] },
   });
-  const server = createConnectServer({ worker: opened.worker, signIn: signInAt(undefined), version: "1" });
+  const server = createConnectServer({
+    worker: opened.worker,
+    authenticate: createAuthenticator(undefined),
+    version: "1",
+  });
   context.after(() => server.close());
   const url = await server.listen({ host: "127.0.0.1", port: 0 });
 
   const file = join(folder, "ksql.properties");
   writeFileSync(file, `ksql.connect.url=${url}\n`);
-  const place = {
+  const location = {
     bootstrapServer: "",
     serviceId: "",
     stateDirectory: "",
     logFormat: "json",
     logLevel: "info",
   } as const;
-  const asker = connectAsker({ ...place, commandConfig: file });
-  assert.ok(asker !== undefined);
+  const requester = connectRequesterFactory({ ...location, commandConfig: file });
+  assert.ok(requester !== undefined);
   await using sql = await openService({
     brokers: node.bootstrapServers,
     stateDirectory: join(folder, "state"),
     logger: silentLogger,
     // The deprecated name of `sendToConnect` keeps working.
-    askConnect: asker(),
+    askConnect: requester(),
   });
   const { connect: page } = connectWorkers({ url }, false);
   assert.ok(page !== undefined);

@@ -1,24 +1,24 @@
 /** Kafka Connect's REST API in front of a worker. What another worker has to carry out is forwarded to it. */
 
-import { ConnectError, OtherWorker, type Worker } from "@samsa/connect";
+import { ConnectError, NotOwnerError, type Worker } from "@samsa/connect";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
-import { type Answer, ConnectCall, type Look, ok, parsedBody, type Route } from "./call.ts";
+import { ConnectCall, ok, parsedBody, type QueryOtherWorkers, type RestResponse, type Route } from "./call.ts";
 import { serveConnectors } from "./endpoints/connectors.ts";
 import { serveLoggers } from "./endpoints/loggers.ts";
 import { serveOffsets } from "./endpoints/offsets.ts";
 import { servePlugins } from "./endpoints/plugins.ts";
 import { serveStates } from "./endpoints/states.ts";
-import { failureOf } from "./failure.ts";
-import { type ConnectLimits, usualLimits } from "./limits.ts";
+import { errorResponseOf } from "./failure.ts";
+import { type ConnectLimits, defaultLimits } from "./limits.ts";
+import type { Authenticator } from "./login.ts";
 import { forwardedHeader, jsonType, OtherWorkers } from "./other-workers.ts";
-import type { SignIn } from "./sign-in.ts";
 import { visibleTo } from "./viewer-responses.ts";
 
 export interface ConnectServerOptions extends HttpOptions {
   /** Not closed together with the server. */
   readonly worker: Worker;
-  readonly signIn: SignIn;
+  readonly authenticate: Authenticator;
   readonly version: string;
   readonly limits?: Partial<ConnectLimits>;
 }
@@ -27,19 +27,19 @@ export interface ConnectServerOptions extends HttpOptions {
 const kafkaVersion = "4.3.1";
 
 export function createConnectServer(options: ConnectServerOptions): FastifyInstance {
-  const { worker, signIn, certificate, version, limits: ownLimits = {} } = options;
-  const limits = { ...usualLimits, ...ownLimits };
+  const { worker, authenticate, certificate, version, limits: ownLimits = {} } = options;
+  const limits = { ...defaultLimits, ...ownLimits };
   const { server, sessionOf, textOf } = createApiServer({
     ...options,
     realm: "connect",
     limits,
     router: { maxParamLength: 3000, ignoreTrailingSlash: true },
     publicRoutes: ["/health"],
-    logIn: signIn,
+    logIn: authenticate,
     contentType: jsonType,
     parseBody: (text) => (text.trim() === "" ? undefined : parsedBody(text)),
     errorResponse(error) {
-      const { status, failure } = failureOf(error);
+      const { status, failure } = errorResponseOf(error);
       return { status, body: JSON.stringify(failure) };
     },
     notFound: () => "HTTP 404 Not Found",
@@ -47,12 +47,9 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
   const others = new OtherWorkers(certificate && (() => certificate.clientTls));
   const locationAt = (request: FastifyRequest, path: string): string =>
     `${certificate === undefined ? "http" : "https"}://${request.host}${path}`;
-  const passOn = async (request: FastifyRequest, reply: FastifyReply, { worker: other }: OtherWorker) => {
+  const passOn = async (request: FastifyRequest, reply: FastifyReply, { worker: other }: NotOwnerError) => {
     if (request.headers[forwardedHeader] !== undefined)
-      throw new ConnectError(
-        409,
-        "The workers are electing a leader. Try again in a few seconds.",
-      );
+      throw new ConnectError(409, "The workers are electing a leader. Try again in a few seconds.");
     if (other.url === worker.group.own?.url)
       throw new ConnectError(
         500,
@@ -67,28 +64,29 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     if (location !== null) reply.header("location", locationAt(request, location.pathname));
     return body === "" ? reply.send() : reply.header("content-type", jsonType).send(Buffer.from(body));
   };
-  const route: Route = (method, url, answer) => {
+  const route: Route = (method, url, respond) => {
     server.route({
       method,
       url,
       async handler(request, reply) {
         // To check a configuration the worker connects to what it names, with its own secrets.
-        const visit = sessionOf(request);
-        await visit.rights(method === "GET" ? "DESCRIBE" : "ALTER");
-        const look: Look = (path) => {
+        const session = sessionOf(request);
+        await session.permissions(method === "GET" ? "DESCRIBE" : "ALTER");
+        const look: QueryOtherWorkers = (path) => {
           const isForwarded = request.headers[forwardedHeader] !== undefined;
           const workers = worker.group.workers.filter(({ url: each }) => each !== worker.group.own?.url);
-          return others.look(path, isForwarded ? [] : workers, request, visit.user);
+          return others.look(path, isForwarded ? [] : workers, request, session.user);
         };
-        let answered: Answer;
+        let responded: RestResponse;
         try {
-          answered = await answer(new ConnectCall(request, worker, look));
+          responded = await respond(new ConnectCall(request, worker, look));
         } catch (error) {
-          if (error instanceof OtherWorker) return passOn(request, reply, error);
+          if (error instanceof NotOwnerError) return passOn(request, reply, error);
           throw error;
         }
-        const { status, location } = answered;
-        const body = method === "GET" ? await visibleTo(visit.rights, answered.body, worker.plugins) : answered.body;
+        const { status, location } = responded;
+        const body =
+          method === "GET" ? await visibleTo(session.permissions, responded.body, worker.plugins) : responded.body;
         reply.code(status);
         if (location !== undefined) reply.header("location", locationAt(request, location));
         if (body === null) return reply.send();

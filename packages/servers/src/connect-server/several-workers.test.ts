@@ -10,11 +10,11 @@ import { openTestWorker, until } from "@samsa/connect/testing";
 import { createRealWorld, silentLogger, sleep } from "@samsa/env";
 import { startNode } from "samsa";
 import { clusterLogin } from "../http-security/cluster-login.ts";
-import { People } from "../http-security/people.ts";
+import { UserSessions } from "../http-security/user-sessions.ts";
 import { freePort } from "../process/free-ports.ts";
 import { LogLevels } from "../process/log-levels.ts";
+import { createAuthenticator } from "./login.ts";
 import { createConnectServer } from "./server.ts";
-import { signInAt } from "./sign-in.ts";
 
 const users = { server: "1", anna: "2", ben: "3" };
 const parts = 4;
@@ -46,10 +46,10 @@ test("every worker serves every request with the user's permissions, and tasks m
     },
   });
   await using admin = new Kafka({ ...node.clientOptions, logger: silentLogger });
-  const right = { resourceType: "CLUSTER", resourceName: "kafka-cluster" } as const;
+  const permission = { resourceType: "CLUSTER", resourceName: "kafka-cluster" } as const;
   await admin.admin().acls.create([
-    { ...right, principal: "User:anna", operation: "ALTER" },
-    { ...right, principal: "User:ben", operation: "DESCRIBE" },
+    { ...permission, principal: "User:anna", operation: "ALTER" },
+    { ...permission, principal: "User:ben", operation: "DESCRIBE" },
   ]);
   const world = createRealWorld({ logger: silentLogger });
   const serve = async (from: number) => {
@@ -60,47 +60,50 @@ test("every worker serves every request with the user's permissions, and tasks m
       sessionTimeoutMs: 2000,
       logger: { ...silentLogger, levels: new LogLevels("INFO") },
     });
-    const people = new People({ clock: world.clock, logIn: clusterLogin(() => ({ brokers: node.bootstrapServers })) });
+    const sessions = new UserSessions({
+      clock: world.clock,
+      logIn: clusterLogin(() => ({ brokers: node.bootstrapServers })),
+    });
     const { worker } = opened;
-    const server = createConnectServer({ worker, signIn: signInAt(people), version: "test" });
+    const server = createConnectServer({ worker, authenticate: createAuthenticator(sessions), version: "test" });
     const address = await server.listen({ host: "127.0.0.1", port });
     const close = async (): Promise<void> => {
       await server.close();
-      await people.close();
+      await sessions.close();
       await opened[Symbol.asyncDispose]();
     };
     return { address, opened, id: `127.0.0.1:${port}`, [Symbol.asyncDispose]: close };
   };
   const first = await serve(18_083);
   await using second = await serve(18_183);
-  const ask = async (at: { readonly address: string }, user: "anna" | "ben", call: string, body?: object) => {
+  const request = async (at: { readonly address: string }, user: "anna" | "ben", call: string, body?: object) => {
     const [method = "", path = ""] = call.split(" ");
     const headers = { authorization: `Basic ${btoa(`${user}:${users[user]}`)}` };
     const sent = body === undefined ? {} : { body: JSON.stringify(body) };
     const response = await fetch(at.address + path, { method, headers, ...sent });
     const text = await response.text();
-    const answer: unknown = text === "" ? undefined : JSON.parse(text);
-    return { status: response.status, answer, location: response.headers.get("location") };
+    const result: unknown = text === "" ? undefined : JSON.parse(text);
+    return { status: response.status, answer: result, location: response.headers.get("location") };
   };
   const { kafka } = second.opened;
   await until(kafka, () => second.opened.worker.group.workers.length === 2);
   assert.equal(second.opened.worker.group.leader === "self", false, "the first one is the leader");
   const config = { "connector.class": "counter", topic: "counts", "tasks.max": parts };
-  const refused = await ask(second, "ben", "POST /connectors", { name: "counts", config });
+  const refused = await request(second, "ben", "POST /connectors", { name: "counts", config });
   assert.deepEqual([refused.status, JSON.stringify(refused.answer).includes("ALTER")], [403, true]);
-  const created = await ask(second, "anna", "POST /connectors", { name: "counts", config });
+  const created = await request(second, "anna", "POST /connectors", { name: "counts", config });
   assert.deepEqual([created.status, created.location], [201, `${second.address}/connectors/counts`]);
-  assert.equal((await ask(second, "anna", "POST /connectors", { name: "counts", config })).status, 409);
+  assert.equal((await request(second, "anna", "POST /connectors", { name: "counts", config })).status, 409);
   const listed = async (at: { readonly address: string }): Promise<Listed | undefined> => {
-    const { answer } = await ask(at, "ben", "GET /connectors?expand=status&expand=progress");
-    return (answer as { readonly counts?: Listed }).counts;
+    const { answer: response } = await request(at, "ben", "GET /connectors?expand=status&expand=progress");
+    return (response as { readonly counts?: Listed }).counts;
   };
   const reaches = async (at: { readonly address: string }, workers: readonly string[], records: number) => {
     for (;;) {
       const { status, progress } = (await listed(at)) ?? {};
       const isRunning = status?.tasks.length === parts && status.tasks.every(({ state }) => state === "RUNNING");
-      const places = [...new Set(status?.tasks.map(({ worker_id: id }) => id))].toSorted();
-      if (isRunning && places.join() === workers.join() && (progress?.records ?? 0) >= records) return status.tasks;
+      const locations = [...new Set(status?.tasks.map(({ worker_id: id }) => id))].toSorted();
+      if (isRunning && locations.join() === workers.join() && (progress?.records ?? 0) >= records) return status.tasks;
       await sleep(world.clock, 20);
     }
   };
@@ -108,14 +111,17 @@ test("every worker serves every request with the user's permissions, and tasks m
   const tasks = await reaches(second, [first.id, second.id], parts);
   // The task runs at the other worker.
   const other = tasks.find(({ worker_id: id }) => id === first.id);
-  assert.equal((await ask(second, "anna", `POST /connectors/counts/tasks/${other?.id}/restart`)).status, 204);
-  assert.equal((await ask(second, "anna", "PUT /admin/loggers/connect?scope=cluster", { level: "warn" })).status, 204);
+  assert.equal((await request(second, "anna", `POST /connectors/counts/tasks/${other?.id}/restart`)).status, 204);
+  assert.equal(
+    (await request(second, "anna", "PUT /admin/loggers/connect?scope=cluster", { level: "warn" })).status,
+    204,
+  );
   const levels = [first, second].map(({ opened }) => opened.worker.loggers.shown("connect").level);
   assert.deepEqual(levels, ["WARN", "WARN"]);
   await first[Symbol.asyncDispose]();
   await reaches(second, [second.id], 0);
-  assert.equal((await ask(second, "anna", "PUT /connectors/counts/stop")).status, 204);
-  const { answer } = await ask(second, "anna", "DELETE /connectors/counts/offsets");
-  assert.match(JSON.stringify(answer), /reset successfully/);
+  assert.equal((await request(second, "anna", "PUT /connectors/counts/stop")).status, 204);
+  const { answer: response } = await request(second, "anna", "DELETE /connectors/counts/offsets");
+  assert.match(JSON.stringify(response), /reset successfully/);
   await second.opened.worker.delete("counts");
 });

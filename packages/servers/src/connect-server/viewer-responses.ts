@@ -2,15 +2,15 @@
  * What users without ALTER on the cluster get from a worker. Configurations have passwords, and traces may quote records
  * of topics that the user may not read. Both are found in any response, so that no route can forget them.
  */
-import { type JsonObject, type Plugins, textsIn, withoutSecrets } from "@samsa/connect";
-import type { Rights } from "./rights.ts";
+import { type JsonObject, type Plugins, toStringMap, withoutSecrets } from "@samsa/connect";
+import type { Permissions } from "./permissions.ts";
 
 const hiddenTrace =
   "The cause is only shown to users with ALTER on the cluster, because it may contain data of records.";
 
 /** `plugins`: undefined if the worker is another process; then secrets are recognized by their names alone. */
-export async function visibleTo<Body>(rights: Rights, body: Body, plugins?: Plugins): Promise<Body> {
-  const mayAlter = await rights("ALTER").then(
+export async function visibleTo<Body>(permissions: Permissions, body: Body, plugins?: Plugins): Promise<Body> {
+  const mayAlter = await permissions("ALTER").then(
     () => true,
     () => false,
   );
@@ -24,7 +24,7 @@ async function redacted(value: unknown, plugins: Plugins | undefined): Promise<u
   const className = connector ?? task;
   if (typeof className === "string") {
     const loaded = await plugins?.connector(className)?.load();
-    return withoutSecrets(textsIn(value), loaded?.config ?? {});
+    return withoutSecrets(toStringMap(value), loaded?.config ?? {});
   }
   const fields = Object.entries(value).map(async ([name, each]) => [
     name,

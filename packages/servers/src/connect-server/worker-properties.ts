@@ -1,7 +1,7 @@
 /** Reads the settings of a worker from the file with those of its connection. They have Kafka Connect's names. */
 import { StartError } from "@samsa/commands/calling";
 import { readProperties } from "@samsa/commands/properties";
-import type { StorageTopics, Texts } from "@samsa/connect";
+import type { StorageTopics, StringMap } from "@samsa/connect";
 
 export interface WorkerProperties {
   readonly groupId: string;
@@ -9,7 +9,7 @@ export interface WorkerProperties {
   /** Undefined for the default. */
   readonly sessionTimeoutMs: number | undefined;
   /** `key.converter`, `value.converter`, `header.converter` and their settings. */
-  readonly defaults: Texts;
+  readonly defaults: StringMap;
 }
 
 /** Throws `StartError` if a number is wrong. */
@@ -22,9 +22,9 @@ export function workerProperties(file: string | undefined): WorkerProperties {
       throw new StartError(`${key}=${text} in ${file} is not a positive integer.`);
     return Number(text);
   };
-  const topic = (kind: string, usualName: string, usualPartitions: number) => ({
-    name: properties.get(`${kind}.storage.topic`)?.trim() || usualName,
-    partitions: numberOf(`${kind}.storage.partitions`) ?? usualPartitions,
+  const topic = (kind: string, defaultName: string, defaultPartitions: number) => ({
+    name: properties.get(`${kind}.storage.topic`)?.trim() || defaultName,
+    partitions: numberOf(`${kind}.storage.partitions`) ?? defaultPartitions,
     replicationFactor: numberOf(`${kind}.storage.replication.factor`),
   });
   return {

@@ -61,4 +61,4 @@ export function clustersOfFile(file: string): readonly NamedCluster[] {
 }
 
 /** The name of the file for commands on the page, without its folder. */
-export const shownFile = ({ file }: NamedCluster): string => basename(file);
+export const clusterFileName = ({ file }: NamedCluster): string => basename(file);

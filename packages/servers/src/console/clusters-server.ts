@@ -3,13 +3,13 @@
  * The consoles are independent, as if they were behind a proxy, so a cluster that is down does not delay the others.
  */
 import { createServer, type RequestListener, type Server, type ServerResponse } from "node:http";
-import type { createPageServer } from "./page-server.ts";
+import type { createConsoleHttpServer } from "./http-server.ts";
 
-type Console = Awaited<ReturnType<typeof createPageServer>>;
+type Console = Awaited<ReturnType<typeof createConsoleHttpServer>>;
 
 const start = "/clusters/";
 
-interface Place {
+interface Location {
   readonly console: Console;
   /** The address below the cluster's own. */
   readonly url: string;
@@ -18,32 +18,32 @@ interface Place {
 /** `consoles` is by name; the first one is shown at `/`. `create` creates a server for HTTPS. */
 export async function createClustersServer(
   consoles: ReadonlyMap<string, Console>,
-  create: (answer: RequestListener) => Server = createServer,
+  create: (response: RequestListener) => Server = createServer,
 ): Promise<Server> {
   await Promise.all(Array.from(consoles.values(), (console) => console.ready()));
   const [first = ""] = consoles.keys();
-  const placeOf = (url: string): Place | undefined => {
+  const placeOf = (url: string): Location | undefined => {
     const [, name = "", rest] = /^\/clusters\/([^/?]*)(\/.*)$/.exec(url) ?? [];
     const console = rest === undefined ? undefined : consoles.get(decoded(name));
     return console === undefined ? undefined : { console, url: rest ?? "/" };
   };
   const server = create((request, response) => {
     const { url = "/" } = request;
-    const place = placeOf(url);
-    if (place !== undefined) {
-      request.url = place.url;
-      place.console.routing(request, response);
+    const location = placeOf(url);
+    if (location !== undefined) {
+      request.url = location.url;
+      location.console.routing(request, response);
     } else if (request.method === "GET") redirect(response, url, consoles, first);
     else response.writeHead(404).end();
   });
   server.on("upgrade", (request, socket, head) => {
-    const place = placeOf(request.url ?? "/");
-    if (place === undefined) {
+    const location = placeOf(request.url ?? "/");
+    if (location === undefined) {
       socket.destroy();
       return;
     }
-    request.url = place.url;
-    place.console.server.emit("upgrade", request, socket, head);
+    request.url = location.url;
+    location.console.server.emit("upgrade", request, socket, head);
   });
   server.on("close", () => {
     for (const console of consoles.values()) void console.close();

@@ -45,21 +45,21 @@ test("each cluster has its own console URL, and an unreachable cluster does not 
   });
   await using page = await serve(join(directory.path, "clusters.properties"));
   const { address } = page;
-  const ask = async (cluster: string, operation: string) => {
+  const request = async (cluster: string, operation: string) => {
     const headers = { "content-type": "application/json", origin: address };
     const options = { method: "POST", headers, body: "{}" };
     const text = await (await fetch(`${address}/clusters/${cluster}/api/${operation}`, options)).text();
     assert(!text.includes(password));
     return JSON.parse(text);
   };
-  const waiting = ask("far%20away", "listTopics");
-  const { result } = await ask("shop", "listTopics");
+  const waiting = request("far%20away", "listTopics");
+  const { result } = await request("shop", "listTopics");
   assert(result.some(({ name }: { name: string }) => name === "orders"));
-  assert.deepEqual((await ask("far%20away", "visitor")).result.clusters, {
+  assert.deepEqual((await request("far%20away", "visitor")).result.clusters, {
     names: ["shop", "far away", "Åbo"],
     here: "far away",
   });
-  assert.equal((await ask("shop", "describeConsole")).result.loginFile, "shop.properties");
+  assert.equal((await request("shop", "describeConsole")).result.loginFile, "shop.properties");
   const redirected = async (path: string) => (await fetch(address + path)).url.slice(address.length);
   assert.equal(await redirected("/topics/orders?at=3"), "/clusters/shop/topics/orders?at=3");
   assert.equal(await redirected("/clusters/far%20away"), "/clusters/far%20away/");
@@ -74,20 +74,20 @@ test("users log in to each cluster separately and stay logged in to the others",
   using directory = directoryWith({ clusters: "one=one\ntwo=two\n", one: reached, two: reached });
   await using page = await serve(join(directory.path, "clusters"), "--sign-in");
   const cookies: string[] = [];
-  const ask = async (cluster: string, operation: string, input: object = {}) => {
+  const request = async (cluster: string, operation: string, input: object = {}) => {
     const headers = { "content-type": "application/json", origin: page.address, cookie: cookies.join("; ") };
     const options = { method: "POST", headers, body: JSON.stringify(input) };
-    const answer = await fetch(`${page.address}/clusters/${cluster}/api/${operation}`, options);
-    for (const cookie of answer.headers.getSetCookie()) cookies.push(cookie.split(";")[0] ?? "");
-    const { result } = (await answer.json()) as {
+    const response = await fetch(`${page.address}/clusters/${cluster}/api/${operation}`, options);
+    for (const cookie of response.headers.getSetCookie()) cookies.push(cookie.split(";")[0] ?? "");
+    const { result } = (await response.json()) as {
       readonly result: { readonly name?: string; readonly refusal?: null };
     };
     return result;
   };
-  assert.deepEqual(await ask("one", "signIn", { name: "shop", password }), { refusal: null });
-  assert.equal((await ask("two", "visitor")).name, null);
-  assert.deepEqual(await ask("two", "signIn", { name: "store", password }), { refusal: null });
-  assert.deepEqual([(await ask("one", "visitor")).name, (await ask("two", "visitor")).name], ["shop", "store"]);
+  assert.deepEqual(await request("one", "signIn", { name: "shop", password }), { refusal: null });
+  assert.equal((await request("two", "visitor")).name, null);
+  assert.deepEqual(await request("two", "signIn", { name: "store", password }), { refusal: null });
+  assert.deepEqual([(await request("one", "visitor")).name, (await request("two", "visitor")).name], ["shop", "store"]);
 });
 
 test("a clusters file without a cluster, or with one that cannot be located, is rejected", async () => {

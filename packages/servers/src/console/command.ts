@@ -25,10 +25,10 @@ import { httpsServer } from "../http-security/https-server.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import { logToOutput } from "../process/log-lines.ts";
-import { clustersOfFile, type NamedCluster, shownFile } from "./clusters-file.ts";
+import { clusterFileName, clustersOfFile, type NamedCluster } from "./clusters-file.ts";
 import { createClustersServer } from "./clusters-server.ts";
 import { consoleServer } from "./definition.ts";
-import { createPageServer, type PageServerOptions } from "./page-server.ts";
+import { type ConsoleHttpServerOptions, createConsoleHttpServer } from "./http-server.ts";
 import { pagesDirectory } from "./pages-directory.ts";
 
 interface ConsoleOptions extends ClusterOptions {
@@ -75,16 +75,16 @@ export function define(command: Command, terminal: Terminal): void {
       return;
     }
     if (options.clusters !== undefined) {
-      const isSaid = (name: string) => command.getOptionValueSource(name) === "cli";
-      if (isSaid("bootstrapServer") || isSaid("commandConfig"))
+      const isReported = (name: string) => command.getOptionValueSource(name) === "cli";
+      if (isReported("bootstrapServer") || isReported("commandConfig"))
         throw new StartError(
           "--clusters cannot be combined with --bootstrap-server or --command-config, because it configures the connections.",
         );
-      if (isSaid("connect"))
+      if (isReported("connect"))
         throw new StartError(
           "--clusters cannot be combined with --connect: write samsa.connect.url=URL into the client.properties of the worker's cluster.",
         );
-      if (isSaid("tables"))
+      if (isReported("tables"))
         throw new StartError(
           "--clusters cannot be combined with --tables: write samsa.tables.url=URL into the client.properties of the tables' cluster.",
         );
@@ -115,15 +115,15 @@ async function refuseToLend({ host, commandConfig }: ConsoleOptions): Promise<vo
   );
 }
 
-type PageServer = Awaited<ReturnType<typeof createPageServer>>;
+type ConsoleProcess = Awaited<ReturnType<typeof createConsoleHttpServer>>;
 
 async function pageOf(
   login: Kafka | LogIn,
   options: ConsoleOptions,
   terminal: Terminal,
-  ofSeveral: Pick<PageServerOptions, "clusters" | "loginFile"> = {},
-): Promise<PageServer> {
-  const server = await createPageServer({
+  ofSeveral: Pick<ConsoleHttpServerOptions, "clusters" | "loginFile"> = {},
+): Promise<ConsoleProcess> {
+  const server = await createConsoleHttpServer({
     ...{ login, isReadOnly: options.readOnly ?? false, inside: undefined, ...ofSeveral },
     certificate: ofSeveral.clusters === undefined ? await certificateOf(options) : undefined,
     bootstrapServers: options.bootstrapServer,
@@ -149,7 +149,7 @@ async function serveClusters(
 ): Promise<void> {
   const names = clusters.map(({ name }) => name);
   await using clients = new AsyncDisposableStack();
-  const consoles = new Map<string, PageServer>();
+  const consoles = new Map<string, ConsoleProcess>();
   for (const cluster of clusters) {
     const { name, file, bootstrapServers } = cluster;
     const registry = cluster.registry ?? options.registry;
@@ -171,15 +171,15 @@ async function serveClusters(
               ...(await clientOptionsOf(file)),
             }),
           );
-    const ofSeveral = { clusters: { names, here: name }, loginFile: shownFile(cluster) };
+    const ofSeveral = { clusters: { names, here: name }, loginFile: clusterFileName(cluster) };
     consoles.set(name, await pageOf(login, own, terminal, ofSeveral));
   }
   const certificate = await certificateOf(options);
-  const create = certificate && ((answer: RequestListener) => httpsServer(certificate, answer));
+  const create = certificate && ((response: RequestListener) => httpsServer(certificate, response));
   await serve(await createClustersServer(consoles, create), options, terminal);
 }
 
-async function serve(server: PageServer | Server, options: ConsoleOptions, terminal: Terminal): Promise<void> {
+async function serve(server: ConsoleProcess | Server, options: ConsoleOptions, terminal: Terminal): Promise<void> {
   const { host, port, httpsConfig } = options;
   const address = await listen(server, { host, port }).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "EADDRINUSE") throw error;
@@ -201,12 +201,12 @@ async function serve(server: PageServer | Server, options: ConsoleOptions, termi
 }
 
 async function listen(
-  server: PageServer | Server,
-  place: { readonly host: string; readonly port: number },
+  server: ConsoleProcess | Server,
+  location: { readonly host: string; readonly port: number },
 ): Promise<string> {
-  if ("routing" in server) return server.listen(place);
-  server.listen(place);
+  if ("routing" in server) return server.listen(location);
+  server.listen(location);
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
-  return `http://${shownAddress({ host: place.host, port })}`;
+  return `http://${shownAddress({ host: location.host, port })}`;
 }

@@ -17,11 +17,11 @@ import {
 import { type ConnectError, hasSecretName, isReference, type ListedPlugin, type Validation } from "@samsa/connect";
 import type { ConnectWorker, SharedContext } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
-import { allRights, type Right, type Rights, rightsOf } from "../connect-server/rights.ts";
+import { allPermissions, type Permission, type Permissions, permissionsOf } from "../connect-server/permissions.ts";
 import { visibleTo } from "../connect-server/viewer-responses.ts";
 import { accessTo } from "../http-security/access-to.ts";
 
-export interface ConnectOfPage {
+export interface ConsoleConnectOptions {
   /** May contain a login, which then all users share. */
   readonly url: string;
   readonly tls?: TlsOptions | undefined;
@@ -44,22 +44,23 @@ const requests: Readonly<Record<Action, readonly [method: string, path: string]>
  * Throws `StartError` if the address is invalid.
  */
 export function connectWorkers(
-  { url: written, tls }: ConnectOfPage,
+  { url: written, tls }: ConsoleConnectOptions,
   signsIn: boolean,
 ): Pick<SharedContext, "connect" | "connectFor"> {
   const url = serverUrl(written);
   if (url === null) throw new StartError("The address of the Connect worker is invalid. Write http://localhost:8083");
   const accessOf = accessTo(url, tls);
-  if (!signsIn) return { connect: workerAt(new ConnectService(url.origin, accessOf()), allRights) };
+  if (!signsIn) return { connect: workerAt(new ConnectService(url.origin, accessOf()), allPermissions) };
   return {
-    connectFor: (user, kafka) => workerAt(new ConnectService(url.origin, accessOf(user)), rightsOf(user.name, kafka)),
+    connectFor: (user, kafka) =>
+      workerAt(new ConnectService(url.origin, accessOf(user)), permissionsOf(user.name, kafka)),
   };
 }
 
-function workerAt(service: ConnectService, rights: Rights): ConnectWorker {
-  const permitted = async <Answer>(right: Right, run: () => Promise<Answer>): Promise<Answer> => {
+function workerAt(service: ConnectService, permissions: Permissions): ConnectWorker {
+  const permitted = async <Answer>(permission: Permission, run: () => Promise<Answer>): Promise<Answer> => {
     try {
-      await rights(right);
+      await permissions(permission);
       return await run();
     } catch (error) {
       throw explained(error);
@@ -71,9 +72,12 @@ function workerAt(service: ConnectService, rights: Rights): ConnectWorker {
       permitted("DESCRIBE", async () => {
         const path = "/connectors?expand=status&expand=progress";
         // With a login in the URL the worker does not know the user.
-        const answer = await visibleTo(rights, await service.request<Record<string, ListedConnector>>("GET", path));
+        const response = await visibleTo(
+          permissions,
+          await service.request<Record<string, ListedConnector>>("GET", path),
+        );
         const nowMs = Date.now();
-        return Object.values(answer).map((connector) => shownConnector(connector, nowMs));
+        return Object.values(response).map((connector) => shownConnector(connector, nowMs));
       }),
     change: (connector, action) =>
       permitted("ALTER", async () => {
@@ -85,11 +89,11 @@ function workerAt(service: ConnectService, rights: Rights): ConnectWorker {
         const plugins = await service.request<readonly ListedPlugin[]>("GET", "/connector-plugins");
         return plugins.map(({ class: name, type }) => ({ name, type }));
       }),
-    check: (wanted) =>
+    check: (requested) =>
       permitted("ALTER", async () => {
-        const { connector: name, plugin, settings: given } = wanted;
+        const { connector: name, plugin, settings: given } = requested;
         const config =
-          "kept" in wanted ? await editedConfiguration(service, wanted) : { ...given, "connector.class": plugin };
+          "kept" in requested ? await editedConfiguration(service, requested) : { ...given, "connector.class": plugin };
         const named = name === "" ? config : { ...config, name };
         const { configs } = await service.request<Validation>("PUT", `${pluginPath(plugin)}/validate`, named);
         return configs.map(shownSetting);
@@ -99,9 +103,9 @@ function workerAt(service: ConnectService, rights: Rights): ConnectWorker {
         await service.request("POST", "/connectors", { name, config: { ...given, "connector.class": plugin } });
       }),
     read: (name) => permitted("ALTER", () => readConnector(service, name)),
-    edit: (wanted) =>
+    edit: (requested) =>
       permitted("ALTER", async () => {
-        await service.request("PUT", configPath(wanted.connector), await editedConfiguration(service, wanted));
+        await service.request("PUT", configPath(requested.connector), await editedConfiguration(service, requested));
       }),
   };
 }

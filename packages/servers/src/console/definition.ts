@@ -1,7 +1,7 @@
 /** The console of a node. The node listens on its port, and the first connection starts its process. */
 import { StartError } from "@samsa/commands/calling";
 import { defineServer } from "../definition/define-server.ts";
-import { listenerForPeople } from "../http-security/listener-for-people.ts";
+import { listenerForUsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { flagOf } from "../settings/setting-values.ts";
 
@@ -24,12 +24,12 @@ export const consoleServer = defineServer<ConsoleSettings>({
   actsAsNode: false,
   settings: (properties) => ({ isReadOnly: flagOf(properties, readOnlyKey) }),
   access(config, { host }) {
-    const listener = listenerForPeople(config, host);
+    const listener = listenerForUsers(config, host);
     if (listener === undefined)
       throw new StartError(
         "no listener supports logins with a password. samsa console --command-config FILE runs one with a single user",
       );
     return { listener, isHttps: listener.withCertificate !== undefined && !isLoopback(host) };
   },
-  attach: async (server) => (await import("./open-page.ts")).openPage(server),
+  attach: async (server) => (await import("./open-console.ts")).openConsole(server),
 });

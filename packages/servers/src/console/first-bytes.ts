@@ -6,11 +6,11 @@
  * read-ahead, and it is paused after each read.
  */
 import type { ServerOpts, Socket } from "node:net";
-import { watchPaths } from "../watching/watch-paths.ts";
-import type { WatchOptions } from "../watching/watch-requests.ts";
+import { monitoringPaths } from "../watching/watch-paths.ts";
+import type { MonitoringOptions } from "../watching/watch-requests.ts";
 
 /** Options for a server whose connections are passed to `readFirstBytes`. */
-export const firstBytesOnly: ServerOpts = { pauseOnConnect: true, highWaterMark: 0 };
+export const peekServerOptions: ServerOpts = { pauseOnConnect: true, highWaterMark: 0 };
 
 /** Long, because browsers open connections before they need them. */
 const silenceMs = 60_000;
@@ -27,18 +27,18 @@ export function readFirstBytes(connection: Socket, then: (head: Buffer) => void)
   connection.on("readable", read).on("error", giveUp).on("end", giveUp).on("timeout", giveUp).setTimeout(silenceMs);
 }
 
-export function isForWatchers(head: Buffer): boolean {
+export function isMonitoringRequest(head: Buffer): boolean {
   const [method = "", target = ""] = head.toString("latin1", 0, 100).split(" ", 2);
-  return (method === "GET" || method === "HEAD") && watchPaths.includes(target.split("?")[0] ?? "");
+  return (method === "GET" || method === "HEAD") && monitoringPaths.includes(target.split("?")[0] ?? "");
 }
 
 /** Whether the bytes are the beginning of a TLS handshake. */
-export function isEncryptedHead(head: Buffer): boolean {
+export function isTlsHandshake(head: Buffer): boolean {
   return head[0] === 0x16;
 }
 
 /** Redirects to HTTPS, for users who typed only a host name and a port. */
-export function sendToHttps(connection: Socket, head: Buffer): void {
+export function redirectToHttps(connection: Socket, head: Buffer): void {
   const text = head.toString("latin1");
   const target = /^GET (\/\S*) HTTP/.exec(text)?.[1];
   const host = /\r\nhost: *([\w.:[\]-]+)\r\n/i.exec(text)?.[1];
@@ -51,11 +51,13 @@ export function sendToHttps(connection: Socket, head: Buffer): void {
 }
 
 /** Answers requests for metrics and health; the code for that is loaded with the first connection. */
-export function watchers(options: WatchOptions): (connection: Socket, head: Buffer) => void {
+export function monitoringHandler(options: MonitoringOptions): (connection: Socket, head: Buffer) => void {
   let server: Promise<import("node:http").Server> | undefined;
   return (connection, head) => {
     connection.on("error", () => connection.destroy());
-    server ??= import("../watching/watch-requests.ts").then(({ createWatchServer }) => createWatchServer(options));
+    server ??= import("../watching/watch-requests.ts").then(({ createMonitoringServer }) =>
+      createMonitoringServer(options),
+    );
     void server.then((http) => {
       if (connection.destroyed) return;
       connection.unshift(head);

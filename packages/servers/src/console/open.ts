@@ -4,10 +4,10 @@ import { Kafka, type KafkaOptions } from "@samsa/client";
 import type { NodeInternals } from "@samsa/console/server";
 import { clusterLogin } from "../http-security/cluster-login.ts";
 import type { NodeChannel, OpenServer, ServerContext } from "../server-setup/setup.ts";
-import { watchPaths } from "../watching/watch-paths.ts";
+import { monitoringPaths } from "../watching/watch-paths.ts";
+import type { MessageToConsole, MessageToNode } from "./console-messages.ts";
 import type { ConsoleSettings } from "./definition.ts";
-import type { ToNode, ToPage } from "./page-messages.ts";
-import { createPageServer } from "./page-server.ts";
+import { createConsoleHttpServer } from "./http-server.ts";
 import { pagesDirectory } from "./pages-directory.ts";
 
 /** More than a few browsers with many tabs need. */
@@ -18,7 +18,7 @@ export async function open(context: ServerContext, { isReadOnly }: ConsoleSettin
   if (node === undefined) throw new Error("This console needs a node.");
   const connection = (): KafkaOptions => ({ clientId: "samsa", allowAutoTopicCreation: false, ...users.connection() });
   const [registry, connect, tables] = ["registry", "connect", "tables"].map((name) => siblings.get(name));
-  const server = await createPageServer({
+  const server = await createConsoleHttpServer({
     login: users.requiresLogin ? clusterLogin(connection, voucher) : new Kafka(connection()),
     ...{ isReadOnly, certificate, allowedHosts: hosts },
     bootstrapServers: String(connection().brokers),
@@ -35,7 +35,7 @@ export async function open(context: ServerContext, { isReadOnly }: ConsoleSettin
   });
   // A browser may request these paths on a connection that it opened for the console. The redirect closes that
   // connection, so the browser opens another one, which the node serves itself.
-  for (const path of watchPaths)
+  for (const path of monitoringPaths)
     server.get(path, ({ headers }, reply) =>
       certificate === undefined
         ? reply.header("connection", "close").redirect(path, 307)
@@ -44,10 +44,10 @@ export async function open(context: ServerContext, { isReadOnly }: ConsoleSettin
   await server.ready();
   let taken = 0;
   let openCount = 0;
-  node.onMessage((message: ToPage, socket?: Socket) => {
+  node.onMessage((message: MessageToConsole, socket?: Socket) => {
     if (message.kind !== "connection") return;
     taken++;
-    const reportIfIdle = () => openCount === 0 && node.send({ kind: "idle", taken } satisfies ToNode);
+    const reportIfIdle = () => openCount === 0 && node.send({ kind: "idle", taken } satisfies MessageToNode);
     if (socket === undefined) return void reportIfIdle();
     openCount++;
     socket.on("error", () => socket.destroy());
@@ -68,12 +68,12 @@ export async function open(context: ServerContext, { isReadOnly }: ConsoleSettin
 function insideOf(node: NodeChannel): NodeInternals {
   const pending = new Map<number, (partitions: Iterable<readonly [number, never]>) => void>();
   let lastId = 0;
-  node.onMessage((message: ToPage) => {
+  node.onMessage((message: MessageToConsole) => {
     if (!("partitions" in message)) return;
     pending.get(message.id)?.(message.partitions as never);
     pending.delete(message.id);
   });
-  const request = <Value>(messageOf: (id: number) => ToNode) =>
+  const request = <Value>(messageOf: (id: number) => MessageToNode) =>
     new Promise<ReadonlyMap<number, Value>>((resolve) => {
       pending.set(++lastId, (partitions) => resolve(new Map(partitions)));
       node.send(messageOf(lastId));

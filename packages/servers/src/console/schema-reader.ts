@@ -2,7 +2,7 @@
 import { KafkaError, type RecordOrigin } from "@samsa/client";
 import { forwardedFor, type Voucher } from "@samsa/client/connections";
 import type { SchemaReader, SharedContext, SignedIn } from "@samsa/console/server";
-import { createRealWorld, silentLogger, type TlsOptions, messageOf } from "@samsa/env";
+import { createRealWorld, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import { textWriter } from "@samsa/registry/text-writer";
@@ -11,7 +11,7 @@ import { printJson } from "@samsa/values";
 import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 
-export interface RegistryOfPage {
+export interface ConsoleRegistryOptions {
   readonly url: string;
   readonly tls?: TlsOptions | undefined;
   /** Lets the registry trust the IP addresses of users. */
@@ -23,7 +23,7 @@ export interface RegistryOfPage {
  * is for all users. Passwords are not sent unencrypted to other machines.
  */
 export function schemaReaders(
-  { url, tls, voucher }: RegistryOfPage,
+  { url, tls, voucher }: ConsoleRegistryOptions,
   signsIn: boolean,
 ): Pick<SharedContext, "schemas" | "schemasFor"> {
   const options = { url, logger: silentLogger, ...(tls === undefined ? {} : { tls }) };

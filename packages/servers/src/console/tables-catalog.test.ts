@@ -10,10 +10,10 @@ import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
 import { FolderStore } from "@samsa/stores";
 import { startNode } from "samsa";
 import { clusterLogin } from "../http-security/cluster-login.ts";
-import { People } from "../http-security/people.ts";
+import { UserSessions } from "../http-security/user-sessions.ts";
+import { createAuthenticator } from "../tables-server/login.ts";
 import { createTablesServer } from "../tables-server/server.ts";
-import { signInAt } from "../tables-server/sign-in.ts";
-import { createPageServer } from "./page-server.ts";
+import { createConsoleHttpServer } from "./http-server.ts";
 import { tablesCatalogs } from "./tables-catalog.ts";
 
 const users = { admin: "admin", mia: "secret" };
@@ -45,15 +45,15 @@ test("users see the tables whose topics they may read, with any write error", as
   });
   open.defer(() => tables.close());
   const { sasl: _, ...connection } = node.clientOptions;
-  const people = new People({ clock: world.clock, logIn: clusterLogin(() => connection) });
-  open.defer(() => people.close());
-  const catalog = createTablesServer({ tables, world, signIn: signInAt(people, world) });
+  const sessions = new UserSessions({ clock: world.clock, logIn: clusterLogin(() => connection) });
+  open.defer(() => sessions.close());
+  const catalog = createTablesServer({ tables, world, authenticate: createAuthenticator(sessions, world) });
   open.defer(() => catalog.close());
   const url = await catalog.listen({ host: "127.0.0.1", port: 0 });
 
   /** Returns a function that asks for the table of a topic. */
-  async function signedIn(name: keyof typeof users, catalogUrl = url) {
-    const page = await createPageServer({
+  async function loggedIn(name: keyof typeof users, catalogUrl = url) {
+    const page = await createConsoleHttpServer({
       ...{
         login: clusterLogin(() => connection),
         bootstrapServers: node.bootstrapServers,
@@ -75,14 +75,14 @@ test("users see the tables whose topics they may read, with any write error", as
   await acls.create([{ ...acl, principal: "User:mia" }]);
   const described = await topics.describe(["orders", "other"]);
   const known = described.map(({ name: topic, id = "" }) => ({ topic, topicId: id, name: "orders", isLed: true }));
-  const mia = await signedIn("mia");
-  const admin = await signedIn("admin");
+  const mia = await loggedIn("mia");
+  const admin = await loggedIn("admin");
 
   await context.test("the console shows a table's columns and rows", async () => {
     tables.setTopics(known.slice(0, 1));
-    let answer = await mia("orders");
-    while (!(answer.result?.table?.rows > 0)) answer = await mia("orders");
-    const { rows, files, lag, unfitRows, problem, columns } = answer.result.table;
+    let response = await mia("orders");
+    while (!(response.result?.table?.rows > 0)) response = await mia("orders");
+    const { rows, files, lag, unfitRows, problem, columns } = response.result.table;
     assert.deepEqual(
       { rows, files, lag, unfitRows, problem },
       { rows: 1, files: 1, lag: 0, unfitRows: 0, problem: null },
@@ -92,10 +92,10 @@ test("users see the tables whose topics they may read, with any write error", as
   await context.test(
     "a table is refused without read permission on its topic, even if all users share the catalog's login",
     async () => {
-      const shared = await signedIn("mia", url.replace("//", "//admin:admin@"));
+      const shared = await loggedIn("mia", url.replace("//", "//admin:admin@"));
       assert.equal((await shared("orders")).result.table.rows, 1);
-      for (const ask of [mia, shared]) {
-        const { error } = await ask("salaries");
+      for (const request of [mia, shared]) {
+        const { error } = await request("salaries");
         assert.equal(error.code, "TOPIC_AUTHORIZATION_FAILED");
         assert.deepEqual(error.cure.slice(-4), ["--operation", "Read", "--topic", "salaries"]);
       }
@@ -103,9 +103,9 @@ test("users see the tables whose topics they may read, with any write error", as
   );
   await context.test("a table that cannot be written reports the cause", async () => {
     tables.setTopics(known);
-    let answer = await admin("other");
-    while (answer.result?.table?.problem == null) answer = await admin("other");
-    assert.match(answer.result.table.problem, /belongs to the topic orders/);
+    let response = await admin("other");
+    while (response.result?.table?.problem == null) response = await admin("other");
+    assert.match(response.result.table.problem, /belongs to the topic orders/);
   });
   await context.test("a topic without a table yet reports whether a table is enabled for it", async () => {
     assert.deepEqual((await admin(unwritten)).result, { table: null, isWanted: false });

@@ -6,7 +6,7 @@ import type { SharedContext, SignedIn, TablesCatalog } from "@samsa/console/serv
 import type { TlsOptions } from "@samsa/env";
 import { accessTo } from "../http-security/access-to.ts";
 
-export interface TablesOfPage {
+export interface ConsoleTablesOptions {
   /** May contain a login, which then all users share. */
   readonly url: string;
   readonly tls?: TlsOptions | undefined;
@@ -18,7 +18,7 @@ export interface TablesOfPage {
 
 /** Throws `StartError` if the address is invalid. */
 export function tablesCatalogs(
-  { url: written, tls, address, isListening = () => true }: TablesOfPage,
+  { url: written, tls, address, isListening = () => true }: ConsoleTablesOptions,
   signsIn: boolean,
 ): Pick<SharedContext, "tables" | "tablesFor"> {
   const url = serverUrl(written);
@@ -34,14 +34,14 @@ export function tablesCatalogs(
           : service.read(topic).catch((error: unknown) => {
               // A node starts the server with its first table.
               if (error instanceof CatalogUnreachableError) return null;
-              throw error instanceof CatalogResponseError && error.status === 401 ? wantsLogin() : error;
+              throw error instanceof CatalogResponseError && error.status === 401 ? requiresLogin() : error;
             }),
     };
   };
   return signsIn ? { tablesFor: catalogFor } : { tables: catalogFor() };
 }
 
-function wantsLogin(): StartError {
+function requiresLogin(): StartError {
   return new StartError(
     "The tables' catalog requires a login. Write it into the catalog's address: https://NAME:PASSWORD@HOST",
   );

@@ -6,9 +6,9 @@ import type { Socket } from "node:net";
 import type { Node } from "@samsa/broker";
 import type { World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import type { ListenerForPeople } from "../http-security/listener-for-people.ts";
+import type { LoginListener } from "../http-security/login-listener.ts";
 import type { Properties, SettingKey } from "../settings/setting-values.ts";
-import type { WatchOptions } from "../watching/watch-requests.ts";
+import type { MonitoringOptions } from "../watching/watch-requests.ts";
 
 /** `Settings` is sent to the server's process, so it must be plain data. */
 export interface ServerDefinition<Settings = unknown> {
@@ -73,7 +73,7 @@ export interface ServerAddress {
 
 export interface ServerAccess {
   /** Where its users connect to the cluster; undefined if it has no users. */
-  readonly listener: ListenerForPeople | undefined;
+  readonly listener: LoginListener | undefined;
   readonly isHttps: boolean;
 }
 
@@ -81,7 +81,7 @@ export interface ServerAccess {
 export interface AttachedServer<Settings> {
   readonly node: Node;
   /** The node with the metrics and the readiness of its servers. */
-  readonly watched: WatchOptions["node"];
+  readonly watched: MonitoringOptions["node"];
   readonly config: BrokerConfig;
   readonly world: World;
   readonly settings: Settings;

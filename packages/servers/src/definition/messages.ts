@@ -65,7 +65,7 @@ export interface FailureMessage {
   readonly isOfCluster: boolean;
 }
 
-export type FromServer =
+export type MessageFromServer =
   /** The process has loaded its code, and waits for the setup. */
   | { readonly kind: "loaded" }
   | { readonly kind: "listening"; readonly port: number }

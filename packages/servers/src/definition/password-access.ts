@@ -1,24 +1,24 @@
 /** The access rule of the servers whose clients log in with HTTP Basic, and which act as the node in the cluster. */
 import { StartError } from "@samsa/commands/calling";
 import { authorizerSettings, readListeners } from "@samsa/metadata/configuration";
-import { listenerForPeople } from "../http-security/listener-for-people.ts";
+import { listenerForUsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { addressKeys, type ServerDefinition } from "./define-server.ts";
 
 /** `remedy`: what to do if the node has no listener for passwords. */
 export function passwordAccess(name: string, remedy: string): ServerDefinition["access"] {
   return (config, { host, port }) => {
-    const listener = listenerForPeople(config, host);
+    const listener = listenerForUsers(config, host);
     if (port < 0) return { listener, isHttps: false };
     const { interBrokerListenerName, protocolOf } = readListeners(config);
     // Without a login all requests run as the node's user, so this must be the user that clients have anyway.
     const isPrivileged =
       protocolOf.get(interBrokerListenerName) !== "PLAINTEXT" && authorizerSettings(config.layers.fixed) !== undefined;
-    if (listener === undefined || (isPrivileged && !listener.wantsLogin))
+    if (listener === undefined || (isPrivileged && !listener.requiresLogin))
       throw new StartError(
         `users of this node authenticate with certificates or tokens, but its clients with passwords. Add a listener with PLAIN or SCRAM, or ${remedy}`,
       );
-    const isHttps = listener.wantsLogin && !isLoopback(host);
+    const isHttps = listener.requiresLogin && !isLoopback(host);
     if (isHttps && listener.withCertificate === undefined)
       throw new StartError(
         `passwords would be sent unencrypted, because the node has no certificate for HTTPS. ${addressKeys({ name }).host}=127.0.0.1 restricts the server to this machine`,

@@ -4,7 +4,7 @@
  */
 import { createServer, type RequestListener, type Server } from "node:http";
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
-import { reasonToRefuse } from "./foreign-pages.ts";
+import { crossOriginError } from "./cross-origin.ts";
 import { HttpError } from "./http-error.ts";
 import { httpsServer } from "./https-server.ts";
 import type { ServerCertificate } from "./server-certificate.ts";
@@ -79,7 +79,7 @@ export function createApiServer<Session extends Disposable>(options: ApiServerOp
   const publicRoutes = new Set<string | undefined>([healthPath, ...options.publicRoutes]);
   server.addHook("onRequest", async (request, reply) => {
     request.raw.headers["content-type"] = contentType;
-    const reason = reasonToRefuse(request, ownNames, hostsSetting);
+    const reason = crossOriginError(request, ownNames, hostsSetting);
     if (reason !== undefined) throw new HttpError(403, reason);
     if (publicRoutes.has(request.routeOptions.url)) return;
     // The header is only sent with a rejection; it names the supported authentication scheme.

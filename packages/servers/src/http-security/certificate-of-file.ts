@@ -5,7 +5,7 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { readProperties } from "@samsa/commands/properties";
-import { type World, messageOf } from "@samsa/env";
+import { messageOf, type World } from "@samsa/env";
 import { type CertificateTexts, certificateTexts, ServerCertificate } from "./server-certificate.ts";
 
 /** How often the keystore is checked for changes. */

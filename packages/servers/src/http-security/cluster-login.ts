@@ -3,7 +3,7 @@ import { Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
 import { forwardedFor as proofOf, type Voucher } from "@samsa/client/connections";
 import { describeServers, parseTokenUserName } from "@samsa/commands/servers";
 import { silentLogger } from "@samsa/env";
-import { SignInRefused } from "./sign-in-refused.ts";
+import { LoginError } from "./login-error.ts";
 
 export interface Credentials {
   readonly name: string;
@@ -23,7 +23,7 @@ export interface LoggedIn {
 }
 
 /**
- * Rejects with `SignInRefused` if the cluster rejects the credentials, otherwise with the client's error. `before`: the
+ * Rejects with `LoginError` if the cluster rejects the credentials, otherwise with the client's error. `before`: the
  * previous login, whose mechanism is tried first, because each failed attempt is logged by the cluster.
  */
 export type LogIn = (credentials: Credentials, before?: LoggedIn) => Promise<LoggedIn>;
@@ -74,7 +74,7 @@ export function clusterLogin(connection: () => KafkaOptions, voucher?: Voucher):
         "UNSUPPORTED_SASL_MECHANISM",
         "The cluster has no listener for logins with a name and a password.",
       );
-    throw new SignInRefused("WRONG_LOGIN", "The user name or the password is wrong.");
+    throw new LoginError("WRONG_LOGIN", "The user name or the password is wrong.");
   };
 }
 

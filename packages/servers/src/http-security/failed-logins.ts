@@ -3,12 +3,12 @@
  * password counts once, so a job with an outdated password blocks neither other users at its address nor the same user
  * elsewhere.
  */
-import type { Clock } from "@samsa/env";
+import { BoundedMap, type Clock } from "@samsa/env";
 
 const passwordsMax = 10;
 const periodMs = 60_000;
 /** When the map is full, the oldest entry is evicted. */
-const placesMax = 10_000;
+const entriesMax = 10_000;
 
 interface Failures {
   readonly sinceMs: number;
@@ -17,33 +17,31 @@ interface Failures {
 
 export class FailedLogins {
   readonly #clock: Clock;
-  readonly #places = new Map<string, Failures>();
+  readonly #failures = new BoundedMap<string, Failures>(entriesMax);
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /**
-   * Returns false if there were too many wrong passwords. An attempt counts as failed until `wasNone` is called,
-   * because many may run in parallel. `place`: the address and the user name. `password`: a digest of it.
+   * Returns false if there were too many wrong passwords. An attempt counts as failed until `discardAttempt` is called,
+   * because many may run in parallel. `key`: the address and the user name. `password`: a digest of it.
    */
-  mayTry(place: string, password: string): boolean {
+  allowsAttempt(key: string, password: string): boolean {
     const nowMs = this.#clock.monotonicMs();
-    const known = this.#places.get(place);
+    const known = this.#failures.get(key);
     if (known !== undefined && nowMs - known.sinceMs < periodMs) {
       const { passwords } = known;
       if (!passwords.has(password) && passwords.size >= passwordsMax) return false;
       passwords.add(password);
       return true;
     }
-    this.#places.delete(place);
-    const [oldest] = this.#places.keys();
-    if (oldest !== undefined && this.#places.size >= placesMax) this.#places.delete(oldest);
-    this.#places.set(place, { sinceMs: nowMs, passwords: new Set([password]) });
+    this.#failures.delete(key);
+    this.#failures.set(key, { sinceMs: nowMs, passwords: new Set([password]) });
     return true;
   }
 
-  wasNone(place: string, password: string): void {
-    this.#places.get(place)?.passwords.delete(password);
+  discardAttempt(key: string, password: string): void {
+    this.#failures.get(key)?.passwords.delete(password);
   }
 }

@@ -9,19 +9,19 @@ import { type ForwardOptions, forwardRequest } from "./forward-request.ts";
 import { httpsServer } from "./https-server.ts";
 import { certificateTexts, ServerCertificate } from "./server-certificate.ts";
 
-const usual: ForwardOptions = {
+const defaultValue: ForwardOptions = {
   tls: undefined,
-  answerMsMax: 5000,
+  timeoutMs: 5000,
   hidesPasswords: true,
   contentType: "application/json",
   forwardedHeader: "samsa-forwarded",
 };
 const request = { method: "PUT", url: "/connectors/a%20b/config?x=1", headers: { authorization: "Basic YTpi" } };
 
-async function serve(context: TestContext, make: (answer: RequestListener) => Server) {
-  const asked: string[] = [];
+async function serve(context: TestContext, make: (response: RequestListener) => Server) {
+  const requested: string[] = [];
   const server = make(({ method, url, headers }, response) => {
-    asked.push(
+    requested.push(
       `${method} ${url} ${headers.authorization} ${headers["samsa-forwarded"]} ${headers["samsa-forwarded-for"]}`,
     );
     response.writeHead(201, { location: "/there" }).end("{}");
@@ -29,33 +29,33 @@ async function serve(context: TestContext, make: (answer: RequestListener) => Se
   context.after(() => server.close());
   server.listen({ host: "127.0.0.1", port: 0 });
   await once(server, "listening");
-  return { asked, port: (server.address() as AddressInfo).port };
+  return { asked: requested, port: (server.address() as AddressInfo).port };
 }
 
 test("login, address and path reach a server with a trusted certificate, and no other", async (context) => {
   const { tls } = (await makeInitialCertificate()).clientOptions;
   assert(tls !== undefined);
   const certificate = new ServerCertificate(certificateTexts(tls));
-  const { asked, port } = await serve(context, (answer) => httpsServer(certificate, answer));
+  const { asked: requested, port } = await serve(context, (response) => httpsServer(certificate, response));
   const url = `https://127.0.0.1:${port}`;
-  const options = { ...usual, tls: () => certificate.clientTls };
+  const options = { ...defaultValue, tls: () => certificate.clientTls };
   const { status, body, headers } = await forwardRequest(request, "{}", url, options, { forwardedFor: "signed" });
   assert.deepEqual([status, body, headers.location], [201, "{}", "/there"]);
-  assert.deepEqual(asked, ["PUT /connectors/a%20b/config?x=1 Basic YTpi true signed"]);
-  await assert.rejects(forwardRequest(request, "{}", url, usual), { name: "NotForwarded" });
-  assert.equal(asked.length, 1);
+  assert.deepEqual(requested, ["PUT /connectors/a%20b/config?x=1 Basic YTpi true signed"]);
+  await assert.rejects(forwardRequest(request, "{}", url, defaultValue), { name: "ForwardingError" });
+  assert.equal(requested.length, 1);
 });
 
 test("a password is not forwarded to another host without HTTPS", async (context) => {
-  const { asked, port } = await serve(context, createServer);
+  const { asked: requested, port } = await serve(context, createServer);
   // Another spelling of this machine, which counts as any other.
   const other = `http://[::ffff:127.0.0.1]:${port}`;
-  await assert.rejects(forwardRequest(request, "{}", other, usual), /does not encrypt passwords/);
-  assert.equal(asked.length, 0);
-  await forwardRequest(request, "{}", `http://127.0.0.1:${port}`, usual);
-  await forwardRequest(request, "{}", other, usual, { authorization: "" });
+  await assert.rejects(forwardRequest(request, "{}", other, defaultValue), /does not use HTTPS/);
+  assert.equal(requested.length, 0);
+  await forwardRequest(request, "{}", `http://127.0.0.1:${port}`, defaultValue);
+  await forwardRequest(request, "{}", other, defaultValue, { authorization: "" });
   assert.deepEqual(
-    asked.map((each) => each.includes("Basic")),
+    requested.map((each) => each.includes("Basic")),
     [true, false],
   );
 });

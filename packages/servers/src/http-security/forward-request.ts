@@ -1,6 +1,6 @@
 /** Forwards a request to another server of the same kind, with the credentials of its user. */
 import type { IncomingHttpHeaders } from "node:http";
-import { createRealWorld, type HttpResponse, silentLogger, type TlsOptions, messageOf } from "@samsa/env";
+import { createRealWorld, type HttpResponse, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 import { forwardedForHeader } from "./forwarded-for-header.ts";
 import { isLoopback } from "./open-listener.ts";
 
@@ -14,7 +14,7 @@ export interface RequestToForward {
 export interface ForwardOptions {
   /** The trusted certificates; undefined for a server without HTTPS. */
   readonly tls: (() => TlsOptions) | undefined;
-  readonly answerMsMax: number;
+  readonly timeoutMs: number;
   /** If false, passwords are also sent unencrypted to other machines. */
   readonly hidesPasswords: boolean;
   readonly contentType: string;
@@ -30,7 +30,7 @@ export interface ForwardedUser {
   readonly authorization?: string | undefined;
 }
 
-export interface ForwardedAnswer {
+export interface ForwardedResponse {
   readonly status: number;
   readonly body: string;
   readonly headers: HttpResponse["headers"];
@@ -40,24 +40,24 @@ export interface ForwardedAnswer {
 const responseBytesMax = 256 * 1024 * 1024;
 
 /** The message says which server does not answer, or why it gets no password. */
-export class NotForwarded extends Error {
-  override readonly name = "NotForwarded";
+export class ForwardingError extends Error {
+  override readonly name = "ForwardingError";
 }
 
-/** `server`: the URL of the other server. Rejects with `NotForwarded`. */
+/** `server`: the URL of the other server. Rejects with `ForwardingError`. */
 export async function forwardRequest(
   { method, url, headers }: RequestToForward,
   body: string,
   server: string,
-  { tls, answerMsMax, hidesPasswords, contentType, forwardedHeader }: ForwardOptions,
+  { tls, timeoutMs, hidesPasswords, contentType, forwardedHeader }: ForwardOptions,
   { forwardedFor, authorization = headers.authorization }: ForwardedUser = {},
-): Promise<ForwardedAnswer> {
+): Promise<ForwardedResponse> {
   const target = URL.parse(server + url);
   if (target === null || target.origin !== URL.parse(server)?.origin)
-    throw new NotForwarded(`${server} is not a valid server URL.`);
+    throw new ForwardingError(`${server} is not a valid server URL.`);
   const isHttps = target.protocol === "https:";
   if (authorization && hidesPasswords && !isHttps && !isLoopback(target.hostname))
-    throw new NotForwarded(`${server} does not use HTTPS, so passwords are not forwarded to it.`);
+    throw new ForwardingError(`${server} does not use HTTPS, so passwords are not forwarded to it.`);
   try {
     const response = await createRealWorld({ logger: silentLogger }).http.request({
       ...{ method, url: target, body, responseBytesMax },
@@ -69,12 +69,12 @@ export async function forwardRequest(
         ...(forwardedFor === undefined ? {} : { [forwardedForHeader]: forwardedFor }),
       },
       tls: { ca: tls?.().ca },
-      timeoutMs: answerMsMax,
+      timeoutMs: timeoutMs,
       pool: "process",
     });
     return { ...response, body: response.body.toString() };
   } catch (error) {
     const reason = messageOf(error);
-    throw new NotForwarded(`${server} does not respond: ${reason}`);
+    throw new ForwardingError(`${server} does not respond: ${reason}`);
   }
 }

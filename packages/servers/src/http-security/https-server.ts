@@ -6,8 +6,8 @@ import type { ServerCertificate } from "./server-certificate.ts";
 /** A client that does not complete the TLS handshake in this time is disconnected. */
 const handshakeMsMax = 30_000;
 
-export function httpsServer(certificate: ServerCertificate, answer: RequestListener): Server {
-  const server = createServer({ ...certificate.options, handshakeTimeout: handshakeMsMax }, answer);
+export function httpsServer(certificate: ServerCertificate, response: RequestListener): Server {
+  const server = createServer({ ...certificate.options, handshakeTimeout: handshakeMsMax }, response);
   certificate.renewAt(server);
   return server;
 }

@@ -18,15 +18,15 @@ export function isLoopback(host: string): boolean {
 }
 
 /** Whether the listener requires neither a login nor a certificate. */
-export function letsAnybodyIn(config: BrokerConfig, listener: ListenerEndpoint): boolean {
-  return !usesSasl(listener.securityProtocol) && !wantsCertificate(config, listener);
+export function allowsAnonymous(config: BrokerConfig, listener: ListenerEndpoint): boolean {
+  return !usesSasl(listener.securityProtocol) && !requiresClientCertificate(config, listener);
 }
 
 /**
  * For SASL_SSL only the listener's own `ssl.client.auth` counts, as in Kafka: the general setting is not for clients
  * that log in.
  */
-export function wantsCertificate(config: BrokerConfig, { name, securityProtocol }: ListenerEndpoint): boolean {
+export function requiresClientCertificate(config: BrokerConfig, { name, securityProtocol }: ListenerEndpoint): boolean {
   if (securityProtocol.endsWith("PLAINTEXT")) return false;
   const key = "ssl.client.auth";
   const own = config.texts.get(`listener.name.${name.toLowerCase()}.${key}`);
@@ -37,7 +37,7 @@ export function wantsCertificate(config: BrokerConfig, { name, securityProtocol 
 /**
  * Whether unauthenticated clients are authorized for everything: there is no authorizer, or ANONYMOUS is a super user.
  */
-export function strangersMayDoAll(config: BrokerConfig): boolean {
+export function anonymousHasFullAccess(config: BrokerConfig): boolean {
   return authorizerSettings(config.layers.fixed)?.superUsers.has("User:ANONYMOUS") ?? true;
 }
 
@@ -50,11 +50,11 @@ export function openListener(config: BrokerConfig, host: string): ListenerEndpoi
   const forClients = listeners.filter(({ name }) => !controllerListenerNames.includes(name));
   const all = forClients.length === 0 ? listeners : forClients;
   const reached = isLoopback(host) ? all : all.filter((listener) => !isLoopback(listener.host));
-  const open = (reached.length === 0 ? all : reached).filter((listener) => letsAnybodyIn(config, listener));
+  const open = (reached.length === 0 ? all : reached).filter((listener) => allowsAnonymous(config, listener));
   return open.find(({ name }) => name === between) ?? open[0];
 }
 
 /** Whether `/metrics`, which names every topic, requires the token. */
-export function metricsWantToken(config: BrokerConfig, host: string): boolean {
-  return !strangersMayDoAll(config) || openListener(config, host) === undefined;
+export function metricsRequireToken(config: BrokerConfig, host: string): boolean {
+  return !anonymousHasFullAccess(config) || openListener(config, host) === undefined;
 }

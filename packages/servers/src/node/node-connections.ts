@@ -2,14 +2,14 @@
 import { shownAddress } from "@samsa/commands/terminal";
 import { nodeLogins, readListeners } from "@samsa/metadata/configuration";
 import type { SetupMessage } from "../definition/messages.ts";
-import type { ListenerForPeople } from "../http-security/listener-for-people.ts";
+import type { LoginListener } from "../http-security/login-listener.ts";
 import { voucherOf } from "../http-security/voucher-of-node.ts";
 import { localHost } from "../settings/machine-name.ts";
 import type { ServerEnvironment } from "./node-server.ts";
 
 export async function connectionsOf(
   environment: ServerEnvironment,
-  listener: ListenerForPeople | undefined,
+  listener: LoginListener | undefined,
   actsAsNode: boolean,
 ): Promise<Pick<SetupMessage, "own" | "users" | "voucher" | "routes">> {
   const { node, config } = environment;
@@ -18,7 +18,7 @@ export async function connectionsOf(
     users: listener && {
       brokers: addressOf(environment, listener.name),
       isEncrypted: listener.isEncrypted,
-      requiresLogin: listener.wantsLogin,
+      requiresLogin: listener.requiresLogin,
     },
     voucher: voucherOf(node, config),
     routes: node.listeners.map(({ advertised, host, port }) => ({

@@ -16,13 +16,13 @@ import { isFree } from "../process/free-ports.ts";
 import type { LogOptions } from "../process/log-options.ts";
 import { localHost, reachableHost } from "../settings/machine-name.ts";
 import { portFailure, serverUrl } from "../settings/server-url.ts";
-import type { WatchOptions } from "../watching/watch-requests.ts";
+import type { MonitoringOptions } from "../watching/watch-requests.ts";
 import type { PlannedServer } from "./server-plan.ts";
 import { ServerProcess } from "./server-process.ts";
 
 export interface ServerEnvironment {
   readonly node: Node;
-  readonly watched: WatchOptions["node"];
+  readonly watched: MonitoringOptions["node"];
   readonly config: BrokerConfig;
   readonly world: World;
   /** How the servers write to standard output; undefined if their log goes to the node's logger. */
@@ -73,7 +73,7 @@ export class NodeServer {
       name: definition.name,
       state: this.#attachment.port === undefined ? this.#state : "ready",
       url: this.#isListening ? this.#urlAt(address.host || "0.0.0.0") : null,
-      requiresLogin: this.#isListening && this.#access().listener?.wantsLogin === true,
+      requiresLogin: this.#isListening && this.#access().listener?.requiresLogin === true,
     };
   }
 

@@ -3,13 +3,14 @@
  *
  * Invariant: when `start` resolves, each required server accepts requests.
  */
-import { sleep } from "@samsa/env";
+
 import type { Node } from "@samsa/broker";
 import type { ServerDescription } from "@samsa/client/connections";
+import { sleep } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { addressKeys } from "../definition/define-server.ts";
 import { serverTable } from "../server-table.ts";
-import type { WatchOptions } from "../watching/watch-requests.ts";
+import type { MonitoringOptions } from "../watching/watch-requests.ts";
 import { NodeServer, type ServerEnvironment } from "./node-server.ts";
 import { type PlannedServer, planServers } from "./server-plan.ts";
 
@@ -101,15 +102,15 @@ export class NodeServers {
    * Returns the node with the metrics and the readiness of its servers. A server that restarts later does not make the
    * node unready, because a load balancer would then remove a working broker.
    */
-  watched(node: Node): WatchOptions["node"] {
+  watched(node: Node): MonitoringOptions["node"] {
     const servers = this.#servers;
     async function* withServers(pieces: AsyncIterable<string>): AsyncIterable<string> {
       yield* pieces;
       for (const server of servers.values()) yield server.metrics ?? "";
     }
     return {
-      metrics(figures) {
-        const pieces = node.metrics(figures);
+      metrics(metrics) {
+        const pieces = node.metrics(metrics);
         return pieces && withServers(pieces);
       },
       clientMetrics: () => node.clientMetrics(),

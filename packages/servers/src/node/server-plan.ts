@@ -113,7 +113,8 @@ export function exposedServers(
 ): readonly (ServerAddress & { readonly name: string })[] {
   return planServers(config, flags).flatMap(({ definition, address, settings }) => {
     try {
-      const isOpen = address.port >= 0 && definition.access(config, address, settings).listener?.wantsLogin === false;
+      const isOpen =
+        address.port >= 0 && definition.access(config, address, settings).listener?.requiresLogin === false;
       return isOpen ? [{ ...address, name: `the ${definition.title}` }] : [];
     } catch (error) {
       // This server does not start, and says why.

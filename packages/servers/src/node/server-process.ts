@@ -2,13 +2,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { type Logger, type World, messageOf } from "@samsa/env";
+import { type Logger, messageOf, type World } from "@samsa/env";
 import type { ServerDefinition } from "../definition/define-server.ts";
-import type { FailureMessage, FromServer, SetupMessage } from "../definition/messages.ts";
+import type { FailureMessage, MessageFromServer, SetupMessage } from "../definition/messages.ts";
 import type { CertificateOfNode } from "../http-security/certificate-of-node.ts";
 import type { LogLevel } from "../process/log-lines.ts";
 import type { LogOptions } from "../process/log-options.ts";
-import { supervised } from "../process/node-process.ts";
+import { toNodeProcess } from "../process/node-process.ts";
 import { serverProgram } from "../process/own-files.ts";
 import { readyMessage } from "../process/stop-on-signals.ts";
 import { type NodeProcess, Supervisor } from "../process/supervisor.ts";
@@ -82,10 +82,10 @@ export class ServerProcess {
     if (child.stderr !== null) createInterface(child.stderr).on("line", (line) => world.logger.warn(line));
     this.#child = child;
     this.#failure = undefined;
-    child.on("message", (message: FromServer | typeof readyMessage) => this.#receive(child, message));
+    child.on("message", (message: MessageFromServer | typeof readyMessage) => this.#receive(child, message));
     child.once("exit", () => ended());
     child.once("error", () => ended());
-    const started = supervised(child);
+    const started = toNodeProcess(child);
     return {
       ...started,
       ended: started.ended.then((ending) => {
@@ -97,7 +97,7 @@ export class ServerProcess {
     };
   }
 
-  #receive(child: ChildProcess, message: FromServer | typeof readyMessage): void {
+  #receive(child: ChildProcess, message: MessageFromServer | typeof readyMessage): void {
     const { world, listening, receive, ready } = this.#options;
     if (message === readyMessage) {
       this.#wasReady = true;

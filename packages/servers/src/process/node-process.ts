@@ -4,14 +4,14 @@ import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import type { LogFormat } from "./log-lines.ts";
 import { readyMessage } from "./stop-on-signals.ts";
-import type { Ending, NodeProcess } from "./supervisor.ts";
+import type { ExitStatus, NodeProcess } from "./supervisor.ts";
 
 /** The node's output is forwarded to this process's output, marked with the node's id. */
 export function startNodeProcess(node: number, args: readonly string[], format: LogFormat): NodeProcess {
   const child = spawnSamsa(["start", ...args, "--log-format", format], ["ignore", "pipe", "pipe", "ipc"]);
   passOn(child.stdout, process.stdout, (line) => withNode(node, line, format));
   passOn(child.stderr, process.stderr, (line) => withNode(node, line, "pretty"));
-  return supervised(child);
+  return toNodeProcess(child);
 }
 
 /**
@@ -24,10 +24,10 @@ function spawnSamsa(args: readonly string[], stdio: StdioOptions): ChildProcess 
 }
 
 /** The child must have an IPC channel. */
-export function supervised(child: ChildProcess): NodeProcess {
+export function toNodeProcess(child: ChildProcess): NodeProcess {
   return {
     ready: new Promise((resolve) => child.on("message", (message) => message === readyMessage && resolve())),
-    ended: new Promise<Ending>((resolve) => {
+    ended: new Promise<ExitStatus>((resolve) => {
       child.on("close", (code, signal) => resolve({ code, signal }));
       child.on("error", () => resolve({ code: 1, signal: null }));
     }),

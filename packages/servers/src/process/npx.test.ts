@@ -4,8 +4,8 @@ import { spawn } from "node:child_process";
 import { test } from "node:test";
 
 const program = `
-  const { whenNpxIsGone } = await import(${JSON.stringify(import.meta.resolve("./npx.ts"))});
-  whenNpxIsGone(() => {
+  const { onNpxExit } = await import(${JSON.stringify(import.meta.resolve("./npx.ts"))});
+  onNpxExit(() => {
     console.log("gone");
     process.exit();
   });

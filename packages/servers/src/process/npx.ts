@@ -8,7 +8,7 @@ const lookEveryMs = 250;
  * Calls back once, when npx or its shell has exited; never if the process was not started by npx. The timer does not
  * keep the process alive.
  */
-export function whenNpxIsGone(call: () => void): void {
+export function onNpxExit(call: () => void): void {
   if (process.env.npm_lifecycle_event !== "npx") return;
   const parent = process.ppid;
   const looks = setInterval(() => {

@@ -7,7 +7,7 @@ import { constants } from "node:os";
 
 const signals = ["SIGINT", "SIGTERM"] as const;
 
-export function endBySignalsAsProcessOne(): void {
+export function exitOnSignalsAsPid1(): void {
   if (process.pid !== 1) return;
   for (const signal of signals)
     process.on(signal, () => {

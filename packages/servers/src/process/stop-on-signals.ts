@@ -1,6 +1,6 @@
 /** Stops `samsa start` cleanly: after a signal, when the terminal closes, or when the parent process exits. */
 import type { Logger } from "@samsa/env";
-import { whenNpxIsGone } from "./npx.ts";
+import { onNpxExit } from "./npx.ts";
 import { restoreSignals } from "./process-one.ts";
 
 /** A node sends this message to its parent process over the IPC channel, once it is ready. */
@@ -51,5 +51,5 @@ export function stopOnSignals(
   process.on("SIGINT", onSignal);
   // Sent when the terminal is closed.
   process.on("SIGHUP", onSignal);
-  whenNpxIsGone(onParentGone);
+  onNpxExit(onParentGone);
 }

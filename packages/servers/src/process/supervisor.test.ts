@@ -6,12 +6,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { type Ending, type NodeProcess, Supervisor } from "./supervisor.ts";
+import { type ExitStatus, type NodeProcess, Supervisor } from "./supervisor.ts";
 
 class FakeNode implements NodeProcess {
   readonly id: number;
   readonly #ready = Promise.withResolvers<void>();
-  readonly #ended = Promise.withResolvers<Ending>();
+  readonly #ended = Promise.withResolvers<ExitStatus>();
   readonly ready = this.#ready.promise;
   readonly ended = this.#ended.promise;
 
@@ -41,7 +41,7 @@ function supervise() {
   const { clock } = simulation.world("host");
   const started: FakeNode[] = [];
   const startedMs: number[] = [];
-  const told = { ready: 0 };
+  const reported = { ready: 0 };
   const supervisor = new Supervisor({
     clock,
     logger: silentLogger,
@@ -53,19 +53,19 @@ function supervise() {
       startedMs.push(clock.monotonicMs());
       return node;
     },
-    allReady: () => void told.ready++,
+    allReady: () => void reported.ready++,
   });
   const run = supervisor.run();
   /** Runs the simulation until no events are left. */
   const settle = () => simulation.run({ eventsMax: 100 });
-  return { settle, supervisor, started, startedMs, told, run };
+  return { settle, supervisor, started, startedMs, told: reported, run };
 }
 
 test("only a crashed node is restarted, after 1, 2 and 4 s, and readiness is reported once", async () => {
-  const { settle, supervisor, started, startedMs, told, run } = supervise();
+  const { settle, supervisor, started, startedMs, told: reported, run } = supervise();
   for (const node of started) node.serve();
   await settle();
-  assert.equal(told.ready, 1);
+  assert.equal(reported.ready, 1);
   for (const pauseMs of [1000, 2000, 4000]) {
     const beforeMs = startedMs.at(-1) ?? 0;
     started.at(-1)?.end(null, "SIGKILL");
@@ -78,7 +78,7 @@ test("only a crashed node is restarted, after 1, 2 and 4 s, and readiness is rep
     started.map(({ id }) => id),
     [1, 2, 2, 2, 2],
   );
-  assert.equal(told.ready, 1);
+  assert.equal(reported.ready, 1);
   supervisor.stop();
   assert.equal(await run, true);
 });

@@ -4,9 +4,9 @@
  *
  * Invariants: no node runs twice; after `stop` no node is started; `run` resolves when all nodes have ended.
  */
-import type { Clock, Logger, Timer } from "@samsa/env";
+import { backoffMs, type Clock, type Logger, sleep } from "@samsa/env";
 
-export interface Ending {
+export interface ExitStatus {
   /** Null if a signal ended the process. */
   readonly code: number | null;
   readonly signal: string | null;
@@ -17,7 +17,7 @@ export interface Ending {
 export interface NodeProcess {
   /** Resolves when the node serves clients; stays pending if it never does. */
   readonly ready: Promise<void>;
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<ExitStatus>;
   /** Asks the process to stop cleanly. */
   stop(): void;
   kill(): void;
@@ -34,7 +34,7 @@ export interface SupervisorOptions {
   readonly allReady: () => void;
 }
 
-const pauseMs = { first: 1000, max: 30_000 };
+const pauseMs = { min: 1000, max: 30_000 };
 /** After this uptime the restart pauses start again from the shortest. */
 const calmMs = 60_000;
 
@@ -42,7 +42,7 @@ export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #running = new Map<number, NodeProcess>();
   readonly #served = new Set<number>();
-  readonly #pauses = new Map<Timer, () => void>();
+  readonly #stopped = new AbortController();
   #isStopping = false;
   #hasFailed = false;
 
@@ -59,11 +59,7 @@ export class Supervisor {
   stop(): void {
     this.#isStopping = true;
     for (const process of this.#running.values()) process.stop();
-    for (const [timer, resolve] of this.#pauses) {
-      timer.cancel();
-      resolve();
-    }
-    this.#pauses.clear();
+    this.#stopped.abort();
   }
 
   kill(): void {
@@ -73,21 +69,21 @@ export class Supervisor {
 
   async #keep(node: number): Promise<void> {
     const { clock, logger, nameOf } = this.#options;
-    let nextPauseMs = pauseMs.first;
+    let restarts = 0;
     while (!this.#isStopping) {
       const startedMs = clock.monotonicMs();
       const ending = await this.#untilEnded(node);
       if (this.#isStopping) return;
       if (ending.code !== null && ending.isRetriable !== true && !this.#served.has(node)) return this.#giveUp(node);
-      if (clock.monotonicMs() - startedMs >= calmMs) nextPauseMs = pauseMs.first;
+      if (clock.monotonicMs() - startedMs >= calmMs) restarts = 0;
+      const nextPauseMs = backoffMs(pauseMs, restarts++);
       const how = ending.code === null ? `by ${ending.signal}` : `with exit code ${ending.code}`;
       logger.warn(`${nameOf(node)} exited ${how}; restarting it in ${nextPauseMs / 1000} s`);
-      await this.#pause(nextPauseMs);
-      nextPauseMs = Math.min(2 * nextPauseMs, pauseMs.max);
+      await sleep(clock, nextPauseMs, { signal: this.#stopped.signal });
     }
   }
 
-  async #untilEnded(node: number): Promise<Ending> {
+  async #untilEnded(node: number): Promise<ExitStatus> {
     const process = this.#options.start(node);
     this.#running.set(node, process);
     void process.ready.then(() => this.#noteReady(node));
@@ -109,15 +105,5 @@ export class Supervisor {
     logger.error(`${nameOf(node)} failed to start${nodes.length > 1 ? ", so the others are stopped" : ""}`);
     this.#hasFailed = true;
     this.stop();
-  }
-
-  #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#options.clock.setTimer(ms, () => {
-        this.#pauses.delete(timer);
-        resolve();
-      });
-      this.#pauses.set(timer, resolve);
-    });
   }
 }

@@ -9,5 +9,5 @@ if (packed !== undefined) {
   process.env.NODE_COMPILE_CACHE_PORTABLE ??= "1";
   module.enableCompileCache(join(packed, "compiled"));
 }
-const { runBesideNode } = await import("./run-beside-node.ts");
-await runBesideNode(JSON.parse(process.argv[2] ?? "{}"));
+const { runAsSidecar } = await import("./run-as-sidecar.ts");
+await runAsSidecar(JSON.parse(process.argv[2] ?? "{}"));

@@ -10,7 +10,7 @@ import {
   storedSubject,
 } from "@samsa/registry/server";
 import type { FastifyRequest } from "fastify";
-import type { Rights } from "./rights.ts";
+import type { Permissions } from "./permissions.ts";
 
 type Names = Readonly<Record<string, string | undefined>>;
 
@@ -19,14 +19,14 @@ const versionMax = 2 ** 31 - 1;
 
 export class RegistryCall {
   readonly registry: Registry;
-  readonly rights: Rights;
+  readonly permissions: Permissions;
   readonly #params: Names;
   readonly #query: Names;
   readonly #body: unknown;
 
-  constructor({ params, query, body }: FastifyRequest, registry: Registry, rights: Rights) {
+  constructor({ params, query, body }: FastifyRequest, registry: Registry, permissions: Permissions) {
     this.registry = registry;
-    this.rights = rights;
+    this.permissions = permissions;
     this.#params = params as Names;
     // The first value of a repeated parameter counts.
     this.#query = Object.fromEntries(Object.entries(query as object).map(([name, value]) => [name, [value].flat()[0]]));

@@ -7,12 +7,12 @@ export interface Failure {
   readonly message: string;
 }
 
-export interface FailedAnswer {
+export interface ErrorResponse {
   readonly status: number;
   readonly failure: Failure;
 }
 
-export function failureOf(error: unknown): FailedAnswer {
+export function errorResponseOf(error: unknown): ErrorResponse {
   if (error instanceof RegistryError)
     return { status: error.statusCode, failure: { error_code: error.errorCode, message: error.message } };
   if (KafkaError.is(error))

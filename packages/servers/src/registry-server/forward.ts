@@ -3,9 +3,9 @@ import { type RegistryAddress, RegistryError, urlOf } from "@samsa/registry/serv
 import type { FastifyRequest } from "fastify";
 import {
   type ForwardedUser,
+  ForwardingError,
   type ForwardOptions,
   forwardRequest,
-  NotForwarded,
 } from "../http-security/forward-request.ts";
 import { registryJson } from "./media-type.ts";
 
@@ -14,7 +14,7 @@ export const forwardedHeader = "samsa-registry-forwarded";
 /** The offset in the schemas topic up to which a registry must have read to know the change. */
 export const offsetHeader = "samsa-registry-offset";
 
-export interface ForwardedAnswer {
+export interface ForwardedResponse {
   readonly status: number;
   readonly body: string;
   /** Undefined if the other registry is not Samsa's. */
@@ -25,14 +25,14 @@ export async function forward(
   request: FastifyRequest,
   body: string,
   primary: RegistryAddress,
-  how: Pick<ForwardOptions, "tls" | "answerMsMax">,
+  how: Pick<ForwardOptions, "tls" | "timeoutMs">,
   user?: ForwardedUser,
-): Promise<ForwardedAnswer> {
+): Promise<ForwardedResponse> {
   const options = { ...how, hidesPasswords: how.tls !== undefined, contentType: registryJson, forwardedHeader };
-  const answer = await forwardRequest(request, body, urlOf(primary), options, user).catch((error: unknown) => {
-    if (!(error instanceof NotForwarded)) throw error;
+  const response = await forwardRequest(request, body, urlOf(primary), options, user).catch((error: unknown) => {
+    if (!(error instanceof ForwardingError)) throw error;
     throw new RegistryError(50003, `The request could not be forwarded to the leader registry: ${error.message}`);
   });
-  const offset = Number(answer.headers[offsetHeader]);
-  return { status: answer.status, body: answer.body, offset: Number.isSafeInteger(offset) ? offset : undefined };
+  const offset = Number(response.headers[offsetHeader]);
+  return { status: response.status, body: response.body, offset: Number.isSafeInteger(offset) ? offset : undefined };
 }

@@ -1,2 +1,2 @@
+export { createAuthenticator } from "./login.ts";
 export { createRegistryServer } from "./server.ts";
-export { signInAt } from "./sign-in.ts";

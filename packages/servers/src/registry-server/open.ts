@@ -5,13 +5,13 @@ import { openRegistry, RegistryError } from "@samsa/registry/server";
 import { listenAt } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
 import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
-import { hostForOthers } from "../settings/machine-name.ts";
+import { advertisedHost } from "../settings/machine-name.ts";
+import { createAuthenticator, type Sibling } from "./login.ts";
 import { registryProperties } from "./registry-properties.ts";
 import { createRegistryServer } from "./server.ts";
-import { type Sibling, signInAt } from "./sign-in.ts";
 
 export async function open(
-  { world, host, own, people, certificate, node, http }: ServerContext,
+  { world, host, own, sessions, certificate, node, http }: ServerContext,
   options: Pick<ServerCommandOptions, "commandConfig" | "endpoint">,
 ): Promise<OpenServer> {
   const endpoint = options.endpoint === undefined ? undefined : endpointIn(options.endpoint);
@@ -20,16 +20,20 @@ export async function open(
     throw error instanceof RegistryError ? new StartError(error.message, { cause: error }) : error;
   });
   const sibling = node?.siblingToken === undefined ? undefined : siblingOf(node.siblingToken, own);
-  const server = createRegistryServer({ ...http, registry, signIn: signInAt(people, properties.topic, sibling) });
+  const server = createRegistryServer({
+    ...http,
+    registry,
+    authenticate: createAuthenticator(sessions, properties.topic, sibling),
+  });
   return {
     listen: (address) => listenAt(server, address),
     async ready(port) {
       registry.join({
         scheme: certificate === undefined ? "http" : "https",
-        host: endpoint?.host ?? (await hostForOthers(host)),
+        host: endpoint?.host ?? (await advertisedHost(host)),
         port: endpoint?.port ?? port,
       });
-      return { message: "The schema registry is ready", topic: properties.topic, signIn: people !== undefined };
+      return { message: "The schema registry is ready", topic: properties.topic, signIn: sessions !== undefined };
     },
     async close() {
       await server.close();

@@ -6,8 +6,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
+import { createAuthenticator } from "./login.ts";
 import { createRegistryServer } from "./server.ts";
-import { signInAt } from "./sign-in.ts";
 
 interface Recorded {
   readonly method: string;
@@ -47,7 +47,7 @@ const linesOf = (path: string): string[] =>
 test("recorded calls get the same status and fields, and store records with the same keys", async (context) => {
   const topic = new FakeSchemasTopic();
   await using registry = await openTestRegistry(topic);
-  const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
+  const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
   context.after(() => server.close());
   const address = await server.listen({ host: "127.0.0.1", port: 0 });
   const lines = linesOf("./testdata/karapace-rest.jsonl");
@@ -58,13 +58,13 @@ test("recorded calls get the same status and fields, and store records with the 
     const expected: Pick<Recorded, "status" | "answer"> =
       (isBeforeLevel ? deliberate[`${method} ${path}`] : undefined) ?? recorded;
     const response = await fetch(address + path, { method, ...(body && { body: JSON.stringify(body) }) });
-    const answer: unknown = await response.json();
-    const what = `${method} ${path}: ${JSON.stringify(answer)}`;
+    const result: unknown = await response.json();
+    const what = `${method} ${path}: ${JSON.stringify(result)}`;
     assert.equal(response.status, expected.status, what);
     assert.equal(response.headers.get("content-type"), "application/vnd.schemaregistry.v1+json", what);
     if (typeof expected.answer === "string") continue;
-    assert.partialDeepStrictEqual(comparable(answer), comparable(expected.answer), what);
-    if (Array.isArray(expected.answer)) assert.deepEqual(comparable(answer), comparable(expected.answer), what);
+    assert.partialDeepStrictEqual(comparable(result), comparable(expected.answer), what);
+    if (Array.isArray(expected.answer)) assert.deepEqual(comparable(result), comparable(expected.answer), what);
     hadOwnLevel ||= method === "PUT" && path === "/config/orders-value";
   }
   const keys = topic.records.map(({ key }) => key).filter((key) => !key.includes('"NOOP"'));

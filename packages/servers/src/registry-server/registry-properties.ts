@@ -11,13 +11,13 @@ export interface RegistryProperties {
 const topicKey = "kafkastore.topic";
 const groupKey = "schema.registry.group.id";
 const sessionKey = "kafkagroup.session.timeout.ms";
-const usualSessionTimeoutMs = "10000";
+const defaultSessionTimeoutMs = "10000";
 
 /** Throws `StartError` if the timeout is not a number. */
 export function registryProperties(file: string | undefined): RegistryProperties {
   const properties = file === undefined ? new Map<string, string>() : readProperties(file);
-  const textOf = (key: string, usual: string) => properties.get(key)?.trim() || usual;
-  const session = textOf(sessionKey, usualSessionTimeoutMs);
+  const textOf = (key: string, defaultValue: string) => properties.get(key)?.trim() || defaultValue;
+  const session = textOf(sessionKey, defaultSessionTimeoutMs);
   if (!/^\d{1,9}$/.test(session) || Number(session) === 0)
     throw new StartError(`${sessionKey}=${session} in ${file} is not a number of milliseconds.`);
   return {

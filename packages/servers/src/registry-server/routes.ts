@@ -13,13 +13,13 @@ export class PlainText {
 export type Route = (
   method: "GET" | "POST" | "PUT" | "DELETE",
   path: string,
-  answer: (call: RegistryCall) => Promise<unknown>,
+  response: (call: RegistryCall) => Promise<unknown>,
 ) => void;
 
 /** Adds the routes of one subject. */
-export type Serve = (route: Route) => void;
+export type RegisterRoutes = (route: Route) => void;
 
 /** In bytes, because fastify would add a charset to the media type of a text. */
-export function bodyOf(answer: unknown): Buffer {
-  return Buffer.from(answer instanceof PlainText ? answer.text : JSON.stringify(answer));
+export function bodyOf(response: unknown): Buffer {
+  return Buffer.from(response instanceof PlainText ? response.text : JSON.stringify(response));
 }

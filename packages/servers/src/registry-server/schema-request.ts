@@ -1,7 +1,7 @@
 /** Reads the schema in a request's body. */
 import { type JsonObject, RegistryError, type SchemaRequest } from "@samsa/registry/server";
 import type { RegistryCall } from "./call.ts";
-import type { Right } from "./rights.ts";
+import type { Permission } from "./permissions.ts";
 
 type Reference = SchemaRequest["references"][number];
 
@@ -12,11 +12,11 @@ const referencesMax = 1000;
  * Rejects unless the user has the permission for the subject, and may read those that the schema refers to. Otherwise
  * the response or its errors would reveal their content.
  */
-export async function permittedSchema(call: RegistryCall, right: Right): Promise<SchemaRequest> {
+export async function permittedSchema(call: RegistryCall, permission: Permission): Promise<SchemaRequest> {
   const request = schemaRequest(call.body);
-  await call.rights.require(right, [call.subject]);
+  await call.permissions.require(permission, [call.subject]);
   const references = request.references.map(({ subject }) => call.inContext(subject));
-  if (references.length > 0) await call.rights.require("DESCRIBE", references);
+  if (references.length > 0) await call.permissions.require("DESCRIBE", references);
   return request;
 }
 
@@ -25,7 +25,7 @@ function schemaRequest(body: JsonObject): SchemaRequest {
   const { schema, schemaType: type = "AVRO", references, metadata, ruleSet, id, version } = body;
   const schemaType = types.find((each) => each === (type ?? "AVRO"));
   if (schemaType === undefined) throw new RegistryError(422, `Invalid schemaType ${String(type)}`);
-  if (typeof schema !== "string") throw new RegistryError(42201, "The body needs the string field \"schema\".");
+  if (typeof schema !== "string") throw new RegistryError(42201, 'The body needs the string field "schema".');
   return {
     schemaType,
     schema,

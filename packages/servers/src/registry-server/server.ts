@@ -10,17 +10,17 @@ import { serveSchemas } from "./endpoints/schemas.ts";
 import { serveSettings } from "./endpoints/settings.ts";
 import { serveSubjects } from "./endpoints/subjects.ts";
 import { serveVersions } from "./endpoints/versions.ts";
-import { failureOf } from "./failure.ts";
+import { errorResponseOf } from "./failure.ts";
 import { forward, forwardedHeader, offsetHeader } from "./forward.ts";
-import { type RegistryLimits, usualLimits } from "./limits.ts";
+import { defaultLimits, type RegistryLimits } from "./limits.ts";
+import type { Authenticator } from "./login.ts";
 import { registryJson } from "./media-type.ts";
 import { bodyOf, type Route } from "./routes.ts";
-import type { SignIn } from "./sign-in.ts";
 
 export interface RegistryServerOptions extends HttpOptions {
   /** Not closed together with the server. */
   readonly registry: Registry;
-  readonly signIn: SignIn;
+  readonly authenticate: Authenticator;
   readonly limits?: Partial<RegistryLimits>;
 }
 
@@ -28,8 +28,8 @@ export interface RegistryServerOptions extends HttpOptions {
 const inContexts = [serveSubjects, serveVersions, serveSchemas, serveSettings, serveCompatibility];
 
 export function createRegistryServer(options: RegistryServerOptions): FastifyInstance {
-  const { registry, signIn, certificate, limits: ownLimits = {} } = options;
-  const limits = { ...usualLimits, ...ownLimits };
+  const { registry, authenticate, certificate, limits: ownLimits = {} } = options;
+  const limits = { ...defaultLimits, ...ownLimits };
   const { server, sessionOf, textOf } = createApiServer({
     ...options,
     realm: "registry",
@@ -37,11 +37,11 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     // A subject may have 1000 characters, each of which may take nine in a path.
     router: { maxParamLength: 9000, ignoreTrailingSlash: true },
     publicRoutes: ["/"],
-    logIn: signIn,
+    logIn: authenticate,
     contentType: registryJson,
     parseBody: (text) => (text.trim() === "" ? undefined : parsed(text)),
     errorResponse(error) {
-      const { status, failure } = failureOf(error);
+      const { status, failure } = errorResponseOf(error);
       return { status, body: JSON.stringify(failure) };
     },
     notFound: () => "HTTP 404 Not Found",
@@ -55,20 +55,20 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     if (request.headers[forwardedHeader] !== undefined)
       throw new RegistryError(50003, "The registries disagree about their leader. Try again in a few seconds.");
     const tls = certificate && (() => certificate.clientTls);
-    const how = { tls, answerMsMax: limits.forwardedMsMax };
+    const how = { tls, timeoutMs: limits.forwardedMsMax };
     const { status, body, offset } = await forward(request, textOf(request), primary, how, sessionOf(request));
     // Whoever registers a schema here finds it here.
     if (offset !== undefined) await registry.caughtUp(offset);
     reply.code(status);
     return Buffer.from(body);
   };
-  const route: Route = (method, url, answer) => {
+  const route: Route = (method, url, response) => {
     server.route({
       method,
       url,
       async handler(request, reply) {
         try {
-          const body = bodyOf(await answer(new RegistryCall(request, registry, sessionOf(request).rights)));
+          const body = bodyOf(await response(new RegistryCall(request, registry, sessionOf(request).permissions)));
           if (method !== "GET") reply.header(offsetHeader, registry.nextOffset);
           return body;
         } catch (error) {
@@ -80,7 +80,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
   };
   for (const serve of inContexts) {
     serve(route);
-    serve((method, path, answer) => route(method, `/contexts/:context${path}`, answer));
+    serve((method, path, response) => route(method, `/contexts/:context${path}`, response));
   }
   serveContexts(route);
   server.get("/", async () => bodyOf({}));

@@ -14,7 +14,7 @@ import { startNode } from "samsa";
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
 const sessionTimeoutMs = 800;
 /** A frozen registry answers nobody. */
-const answerMsMax = 1500;
+const responseTimeoutMs = 1500;
 
 interface Served {
   readonly address: string;
@@ -39,7 +39,7 @@ async function startRegistry(context: TestContext, brokers: string, config: stri
 /** Returns the id; undefined if the registry does not answer, or refuses for the moment. */
 async function register({ address }: Served, subject: string): Promise<number | undefined> {
   const schema = JSON.stringify({ type: "record", name: subject, fields: [] });
-  const request = { method: "POST", body: JSON.stringify({ schema }), signal: AbortSignal.timeout(answerMsMax) };
+  const request = { method: "POST", body: JSON.stringify({ schema }), signal: AbortSignal.timeout(responseTimeoutMs) };
   try {
     const response = await fetch(`${address}/subjects/${subject}/versions`, request);
     const { id, message } = (await response.json()) as { readonly id?: number; readonly message?: string };
@@ -73,8 +73,8 @@ test("schema ids stay unique when one of two registries is frozen and the other 
   };
   const workers = Promise.all([0, 1, 2, 3].map(work));
   const untilMore = async (more: number) => {
-    const wanted = ids.size + more;
-    while (ids.size < wanted) await new Promise((resolve) => setTimeout(resolve, 10));
+    const requested = ids.size + more;
+    while (ids.size < requested) await new Promise((resolve) => setTimeout(resolve, 10));
   };
   const [first, second] = registries.toSorted((a, b) => (a.address < b.address ? -1 : 1));
   assert(first !== undefined && second !== undefined);

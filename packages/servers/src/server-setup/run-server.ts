@@ -1,11 +1,12 @@
 /** The life of every server, beside a node or alone: open, listen, report, and stop after a signal. */
-import { sleep } from "@samsa/env";
+
 import { StartError } from "@samsa/commands/calling";
+import { sleep } from "@samsa/env";
 import { addressKeys, type ServerDefinition } from "../definition/define-server.ts";
-import type { FromServer } from "../definition/messages.ts";
+import type { MessageFromServer } from "../definition/messages.ts";
 import { clusterLogin } from "../http-security/cluster-login.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
-import { People } from "../http-security/people.ts";
+import { UserSessions } from "../http-security/user-sessions.ts";
 import { isFree } from "../process/free-ports.ts";
 import { sendReady, stopOnSignals } from "../process/stop-on-signals.ts";
 import { reachableHost } from "../settings/machine-name.ts";
@@ -33,15 +34,15 @@ export async function runServer(
 ): Promise<void> {
   const { world, host, hosts, hostsSetting, users, voucher, certificate, node } = setup;
   const { logger } = world;
-  const people = users.requiresLogin
-    ? new People({ clock: world.clock, logIn: clusterLogin(users.connection, voucher) })
+  const sessions = users.requiresLogin
+    ? new UserSessions({ clock: world.clock, logIn: clusterLogin(users.connection, voucher) })
     : undefined;
   // Without a login, a web page must not reach a server that only this machine can reach.
-  const ownNames = people === undefined && isLoopback(host) ? hosts : undefined;
-  const server = await open({ ...setup, people, http: { certificate, ownNames, hostsSetting } });
+  const ownNames = sessions === undefined && isLoopback(host) ? hosts : undefined;
+  const server = await open({ ...setup, sessions, http: { certificate, ownNames, hostsSetting } });
   const close = async () => {
     await server.close();
-    await people?.close();
+    await sessions?.close();
   };
   const stopped = Promise.withResolvers<void>();
   // The node logs the reason of a shutdown for all its servers.
@@ -88,7 +89,7 @@ async function listen(
       const { message, ...fields } = (await server.ready?.(port)) ?? { message: `The ${definition.title} is ready` };
       const address = serverUrl(definition, { host: reachableHost(host), port }, certificate !== undefined);
       world.logger.info(message, { address, ...fields });
-      node?.send({ kind: "listening", port } satisfies FromServer);
+      node?.send({ kind: "listening", port } satisfies MessageFromServer);
       return;
     }
     if (port !== "EADDRINUSE" || world.clock.monotonicMs() >= endMs) throw new PortError(definition, setup, port);

@@ -13,12 +13,12 @@ import { isLoopback } from "../http-security/open-listener.ts";
 import type { ServerCommandOptions } from "./server-command.ts";
 import type { ServerSetup } from "./setup.ts";
 
-const usualHost = "127.0.0.1";
+const defaultHost = "127.0.0.1";
 
 /** Throws `StartError` if users' passwords would be sent unencrypted over the network. */
 export async function setupOfFile(
   options: ServerCommandOptions,
-  usualPort: number,
+  defaultPort: number,
   world: World,
 ): Promise<ServerSetup> {
   const { commandConfig: file, bootstrapServer: brokers, host, port, hosts = [], endpoint } = options;
@@ -29,8 +29,8 @@ export async function setupOfFile(
   if (file === undefined)
     return {
       ...common,
-      host: host ?? usualHost,
-      port: port ?? usualPort,
+      host: host ?? defaultHost,
+      port: port ?? defaultPort,
       own: { brokers },
       users: { connection: () => ({ brokers }), requiresLogin: false },
       certificate: undefined,
@@ -38,19 +38,19 @@ export async function setupOfFile(
   const properties = readProperties(file);
   const own: KafkaOptions = { ...(await clientOptionsOf(file)), brokers };
   const listener = listenerIn(properties.get("listeners"), file);
-  const place = { host: host ?? listener?.host ?? usualHost, port: port ?? listener?.port ?? usualPort };
+  const address = { host: host ?? listener?.host ?? defaultHost, port: port ?? listener?.port ?? defaultPort };
   const isOpen = own.sasl === undefined || methodIn(properties, file) === "NONE";
-  const isEncrypted = listener?.isEncrypted ?? (!isOpen && !isLoopback(place.host));
-  if (!isOpen && !isEncrypted && !isLoopback(place.host))
+  const isEncrypted = listener?.isEncrypted ?? (!isOpen && !isLoopback(address.host));
+  if (!isOpen && !isEncrypted && !isLoopback(address.host))
     throw new StartError(
-      `Passwords of users would be sent unencrypted. Set listeners=https://${place.host}:${place.port} in ${file}, or use --host 127.0.0.1.`,
+      `Passwords of users would be sent unencrypted. Set listeners=https://${address.host}:${address.port} in ${file}, or use --host 127.0.0.1.`,
     );
-  const { sasl: _, ...people } = own;
+  const { sasl: _, ...sessions } = own;
   return {
     ...common,
-    ...place,
+    ...address,
     own,
-    users: { connection: () => people, requiresLogin: !isOpen },
+    users: { connection: () => sessions, requiresLogin: !isOpen },
     certificate: isEncrypted ? await certificateOfFile(file, world) : undefined,
   };
 }

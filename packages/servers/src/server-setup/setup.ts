@@ -8,8 +8,8 @@ import type { RegistryOptions } from "@samsa/registry/api";
 import type { ServerAddress } from "../definition/define-server.ts";
 import type { SiblingUrls } from "../definition/messages.ts";
 import type { HttpOptions } from "../http-security/api-server.ts";
-import type { People } from "../http-security/people.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
+import type { UserSessions } from "../http-security/user-sessions.ts";
 
 /** The IPC channel to the server's attachment in the node. */
 export interface NodeChannel {
@@ -51,7 +51,7 @@ export interface ServerSetup extends ServerAddress {
 
 export interface ServerContext extends ServerSetup {
   /** The users who have logged in; undefined if no login is required. */
-  readonly people: People | undefined;
+  readonly sessions: UserSessions | undefined;
   readonly http: HttpOptions;
 }
 

@@ -8,7 +8,7 @@ import { type BrokerConfig, readListeners } from "@samsa/metadata/configuration"
 
 const anyAddress: ReadonlySet<string> = new Set(["", "::"]);
 
-export function isOpenToAll(host: string): boolean {
+export function isWildcardAddress(host: string): boolean {
   return anyAddress.has(host);
 }
 
@@ -23,18 +23,18 @@ export function localHost(host: string): string {
 }
 
 /** Returns an address at which other machines reach a server at `host`. */
-export async function hostForOthers(host: string): Promise<string> {
+export async function advertisedHost(host: string): Promise<string> {
   return isAnyAddress(host) ? canonicalHostName(hostname()) : host;
 }
 
 function isAnyAddress(host: string): boolean {
-  return isOpenToAll(host) || host === "0.0.0.0";
+  return isWildcardAddress(host) || host === "0.0.0.0";
 }
 
 /** Looks the name up only if it is needed, because a slow DNS server would delay the start. */
 export async function machineNameFor(config: BrokerConfig): Promise<string> {
   const { advertisedBroker, advertisedController } = readListeners(config);
-  const isNeeded = [...advertisedBroker, ...advertisedController].some(({ host }) => isOpenToAll(host));
+  const isNeeded = [...advertisedBroker, ...advertisedController].some(({ host }) => isWildcardAddress(host));
   return isNeeded ? canonicalHostName(hostname()) : "";
 }
 

@@ -24,17 +24,17 @@ export const tablesCatalogKeys: readonly SettingKey[] = [
   { key: catalogKeys.scope, defaultValue: defaults.scope, description: "The scope of these tokens." },
 ];
 
-/** Returns undefined if `place` is a folder or a bucket. Throws `StartError`. */
-export function tablesCatalogOf(place: string, settings: ReadonlyMap<string, string>): CatalogSettings | undefined {
+/** Returns undefined if `location` is a folder or a bucket. Throws `StartError`. */
+export function tablesCatalogOf(location: string, settings: ReadonlyMap<string, string>): CatalogSettings | undefined {
   const text = (key: string) => settings.get(key)?.trim() || undefined;
-  if (!/^https?:/i.test(place)) {
+  if (!/^https?:/i.test(location)) {
     const unused = tablesCatalogKeys.find(({ key }) => text(key) !== undefined)?.key;
     if (unused === undefined) return undefined;
-    throw new StartError(`${unused} requires --tables https://…, the address of the catalog, but that is ${place}.`);
+    throw new StartError(`${unused} requires --tables https://…, the address of the catalog, but that is ${location}.`);
   }
-  const url = addressIn(catalogKeys.url, place);
+  const url = addressIn(catalogKeys.url, location);
   if (url.search !== "")
-    throw new StartError(`${catalogKeys.url}=${place}: the warehouse belongs into ${catalogKeys.warehouse}.`);
+    throw new StartError(`${catalogKeys.url}=${location}: the warehouse belongs into ${catalogKeys.warehouse}.`);
   const tokenUrl = text(catalogKeys.tokenUrl);
   const namespace = text(catalogKeys.namespace) ?? defaults.namespace;
   if (namespace.split(".").includes(""))

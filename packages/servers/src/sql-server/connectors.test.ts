@@ -11,9 +11,9 @@ import { openTestWorker, type TestWorker } from "@samsa/connect/testing";
 import { silentLogger } from "@samsa/env";
 import { openService, type Session, type SqlService } from "@samsa/sql";
 import { type RunningNode, startNode } from "samsa";
+import { createAuthenticator } from "../connect-server/login.ts";
 import { createConnectServer } from "../connect-server/server.ts";
-import { signInAt } from "../connect-server/sign-in.ts";
-import { connectAsker } from "./connect-asker.ts";
+import { connectRequesterFactory } from "./connect-requester.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "samsa-sql-connect-"));
 const session: Session = { properties: new Map(), variables: new Map() };
@@ -32,17 +32,17 @@ let service: SqlService;
 before(async () => {
   node = await startNode();
   opened = await openTestWorker(node.bootstrapServers);
-  server = createConnectServer({ worker: opened.worker, signIn: signInAt(undefined), version: "1" });
+  server = createConnectServer({ worker: opened.worker, authenticate: createAuthenticator(undefined), version: "1" });
   const connect = await server.listen({ host: "127.0.0.1", port: 0 });
   const file = join(folder, "ksql.properties");
   writeFileSync(file, `ksql.connect.url=${connect}\n`);
-  const asker = connectAsker({ ...options, commandConfig: file });
-  assert(asker !== undefined);
+  const requester = connectRequesterFactory({ ...options, commandConfig: file });
+  assert(requester !== undefined);
   service = await openService({
     brokers: node.bootstrapServers,
     stateDirectory: join(folder, "state"),
     logger: silentLogger,
-    sendToConnect: asker(),
+    sendToConnect: requester(),
   });
 });
 after(async () => {
@@ -116,14 +116,14 @@ test("users need permissions on the cluster, and log in to the worker themselves
   await once(worker, "listening");
   const host = `127.0.0.1:${(worker.address() as AddressInfo).port}`;
   const credentials = { name: "anna", password: "a:b" };
-  const mayRead = async (right: string) => {
-    if (right !== "DESCRIBE") throw new Error(`no permission to ${right}`);
+  const mayRead = async (permission: string) => {
+    if (permission !== "DESCRIBE") throw new Error(`no permission to ${permission}`);
   };
   for (const connect of [`http://${host}`, `shared:p%20w@${host}`]) {
-    const ask = connectAsker({ ...options, connect })?.({ credentials, rights: mayRead });
-    assert(ask !== undefined);
-    await ask("GET", "/connectors");
-    await assert.rejects(ask("DELETE", "/connectors/orders"), /no permission to ALTER/);
+    const request = connectRequesterFactory({ ...options, connect })?.({ credentials, permissions: mayRead });
+    assert(request !== undefined);
+    await request("GET", "/connectors");
+    await assert.rejects(request("DELETE", "/connectors/orders"), /no permission to ALTER/);
   }
   assert.deepEqual(
     seen.map((header) => Buffer.from(header?.split(" ")[1] ?? "", "base64").toString()),

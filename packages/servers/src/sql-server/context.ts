@@ -2,7 +2,7 @@
 import type { CurrentStatus, Engine } from "@samsa/sql";
 import type { FastifyRequest } from "fastify";
 import type { SqlServerLimits } from "./limits.ts";
-import type { LongAnswers } from "./long-answers.ts";
+import type { StreamingResponses } from "./streaming-responses.ts";
 
 export interface SqlServerContext {
   /** The server's own engine, which health checks may use without a login. */
@@ -10,7 +10,7 @@ export interface SqlServerContext {
   /** Returns the authenticated user of a request, with the engine to use. */
   readonly callerOf: (request: FastifyRequest) => Caller;
   readonly limits: SqlServerLimits;
-  readonly answers: LongAnswers;
+  readonly responses: StreamingResponses;
 }
 
 export interface Caller {

@@ -15,7 +15,7 @@ export interface Failure {
 }
 
 /** `text`: the statements of the request, if it contains any. */
-export function failureOf(error: unknown, text = ""): Failure {
+export function errorResponseOf(error: unknown, text = ""): Failure {
   if (error instanceof RequestRefused)
     return { "@type": "generic_error", error_code: error.errorCode, message: error.message };
   if (error instanceof StatementFailed) {

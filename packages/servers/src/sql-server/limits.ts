@@ -30,7 +30,7 @@ export interface SqlServerLimits {
   readonly outcomesMax: number;
 }
 
-export const usualLimits: SqlServerLimits = {
+export const defaultLimits: SqlServerLimits = {
   bodyBytesMax: 8 * 1024 * 1024,
   connectionsMax: 1000,
   runningMax: 500,

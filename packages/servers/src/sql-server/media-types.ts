@@ -8,7 +8,7 @@ export const json = "application/json";
 export const delimited = "application/vnd.ksqlapi.delimited.v1";
 
 /** Returns the type in `offered` that the request prefers; the first one if it has no preference. Throws a 406. */
-export function wantedMediaType({ headers }: FastifyRequest, offered: readonly string[]): string {
+export function acceptedMediaType({ headers }: FastifyRequest, offered: readonly string[]): string {
   const wishes = (headers.accept ?? "*/*").split(",").map(readWish);
   let best = { type: "", weight: 0, precision: 0 };
   for (const type of offered) {

@@ -83,8 +83,8 @@ test("protocol detection handles first bytes that arrive one by one or never", a
   const slow = connect({ host: hostname, port: Number(port), noDelay: true });
   for (const letter of "PUT") await new Promise((sent) => slow.write(letter, sent));
   slow.write(" /info HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}");
-  const [answer] = (await once(slow, "data")) as [Buffer];
-  assert.match(answer.toString(), /^HTTP\/1.1 404/);
+  const [response] = (await once(slow, "data")) as [Buffer];
+  assert.match(response.toString(), /^HTTP\/1.1 404/);
   slow.destroy();
   const silent = connect(Number(port), hostname);
   await once(silent.resume(), "close");

@@ -17,20 +17,20 @@ const http2Begins = "PRI";
  */
 const streamsMax = 1000;
 
-export interface ServerForBoth extends Server {
+export interface Http1And2Server extends Server {
   /** Closes the connections that `closeAllConnections` does not know. Fastify calls it when it closes. */
   closeHttp2Sessions(): void;
 }
 
-export function createServerForBoth(
-  answer: RequestListener,
+export function createHttp1And2Server(
+  response: RequestListener,
   { firstBytesMs }: Pick<SqlServerLimits, "firstBytesMs">,
   certificate?: ServerCertificate,
-): ServerForBoth {
-  const http1 = createServer({ keepAlive: true }, answer);
+): Http1And2Server {
+  const http1 = createServer({ keepAlive: true }, response);
   const http2 = createHttp2Server({ settings: { maxConcurrentStreams: streamsMax } });
   // Its requests and responses are compatible with those of HTTP/1.1.
-  http2.on("request", answer as never);
+  http2.on("request", response as never);
   http2.on("session", (session) => session.on("error", () => session.destroy()));
   const takeHttp1 = http1.listeners("connection");
   const others = new Set<Socket>();
@@ -72,7 +72,7 @@ export function createServerForBoth(
 }
 
 /** The bytes are put back into the socket. A connection that stays silent for too long is closed. */
-function readFirstBytes(socket: Socket, patienceMs: number, then: (isHttp2: boolean) => void): void {
+function readFirstBytes(socket: Socket, firstBytesTimeoutMs: number, then: (isHttp2: boolean) => void): void {
   let first = Buffer.alloc(0);
   const giveUp = () => socket.destroy();
   const read = (bytes: Buffer) => {
@@ -84,5 +84,5 @@ function readFirstBytes(socket: Socket, patienceMs: number, then: (isHttp2: bool
     socket.unshift(first);
     then(begin === http2Begins);
   };
-  socket.on("data", read).on("error", giveUp).on("end", giveUp).on("timeout", giveUp).setTimeout(patienceMs);
+  socket.on("data", read).on("error", giveUp).on("end", giveUp).on("timeout", giveUp).setTimeout(firstBytesTimeoutMs);
 }

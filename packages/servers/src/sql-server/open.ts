@@ -4,26 +4,26 @@ import { loadCustomFunctions } from "@samsa/commands/custom-functions";
 import { openService } from "@samsa/sql";
 import { listenAt } from "../http-security/api-server.ts";
 import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
-import { serverAsker } from "./ask-server.ts";
 import type { SqlServerOptions } from "./command.ts";
-import { connectAsker } from "./connect-asker.ts";
-import { readRules } from "./people/read-rules.ts";
-import { signInAt } from "./people/sign-in.ts";
+import { connectRequesterFactory } from "./connect-requester.ts";
 import { registryOptions } from "./registry-options.ts";
 import { createSqlServer } from "./server.ts";
+import { createSqlRequester } from "./sql-requester.ts";
+import { createAuthenticator } from "./users/login.ts";
+import { readRules } from "./users/read-rules.ts";
 
 export async function open(context: ServerContext, options: SqlServerOptions): Promise<OpenServer> {
-  const { world, own, people, certificate, siblings, http } = context;
+  const { world, own, sessions, certificate, siblings, http } = context;
   const { serviceId, endpoint } = options;
   const tls = certificate && (() => certificate.clientTls);
   const registry = await registryOptions(options, siblings.get("registry"), world);
-  const askConnectFor = connectAsker(options, siblings.get("connect"));
+  const askConnectFor = connectRequesterFactory(options, siblings.get("connect"));
   const engine = await openService({
     ...own,
     serviceId,
     stateDirectory: resolveFromCallerDirectory(options.stateDirectory),
     functions: options.functions === undefined ? [] : await loadCustomFunctions(options.functions),
-    forwardQuery: serverAsker({ tls }),
+    forwardQuery: createSqlRequester({ tls }),
     readRules,
     logger: world.logger,
     ...(endpoint === undefined ? {} : { endpoint }),
@@ -33,11 +33,11 @@ export async function open(context: ServerContext, options: SqlServerOptions): P
   const server = createSqlServer({
     ...http,
     engine,
-    signIn: people && signInAt(engine, people, { tls, askConnectFor }),
+    authenticate: sessions && createAuthenticator(engine, sessions, { tls, askConnectFor }),
   });
   return {
     listen: (address) => listenAt(server, address),
-    ready: async () => ({ message: "The SQL server is ready", service: serviceId, signIn: people !== undefined }),
+    ready: async () => ({ message: "The SQL server is ready", service: serviceId, signIn: sessions !== undefined }),
     async close() {
       await server.close();
       await engine[Symbol.asyncDispose]();

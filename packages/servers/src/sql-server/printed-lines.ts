@@ -1,12 +1,12 @@
 /** Formats the output of PRINT as plain lines. */
-import { failureOf } from "./failure.ts";
+import { errorResponseOf } from "./failure.ts";
 import { delimited } from "./media-types.ts";
-import type { Form } from "./send-items.ts";
+import type { ResponseFormat } from "./send-items.ts";
 
-export const printedLines: Form<string> = {
+export const printedLines: ResponseFormat<string> = {
   mediaType: delimited,
   begin: "",
   item: (line) => `${line}\n`,
   end: () => "",
-  failure: (error) => `${JSON.stringify(failureOf(error))}\n`,
+  failure: (error) => `${JSON.stringify(errorResponseOf(error))}\n`,
 };

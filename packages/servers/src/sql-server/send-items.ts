@@ -1,9 +1,9 @@
 /** Streams the rows of a query, or the lines of PRINT, in the format that the client has requested. */
 import type { QueryResult, ResultRow } from "@samsa/sql";
 import type { FastifyReply } from "fastify";
-import type { LongAnswer } from "./long-answer.ts";
+import type { StreamingResponse } from "./streaming-response.ts";
 
-export interface Form<Item> {
+export interface ResponseFormat<Item> {
   readonly mediaType: string;
   readonly begin: string;
   readonly item: (item: Item) => string;
@@ -12,7 +12,7 @@ export interface Form<Item> {
   readonly failure: (error: unknown) => string;
 }
 
-export interface RowsForm extends Form<ResultRow> {
+export interface RowsFormat extends ResponseFormat<ResultRow> {
   /** Adds the separators of the format to an object in JSON. */
   readonly message: (json: string) => string;
 }
@@ -21,41 +21,46 @@ export interface RowsForm extends Form<ResultRow> {
  * ksqlDB's clients fail on items that they do not know, so rows with errors are only described with `?warnings=true`.
  * All clients get their number in a trailer.
  */
-export function sendRows(reply: FastifyReply, answer: LongAnswer, result: QueryResult, form: RowsForm): Promise<void> {
+export function sendRows(
+  reply: FastifyReply,
+  response: StreamingResponse,
+  result: QueryResult,
+  form: RowsFormat,
+): Promise<void> {
   const { rows: items, kind, problems } = result;
   const trailers = () => (problems?.count ? { "samsa-row-errors": String(problems.count) } : undefined);
   if ((reply.request.query as { readonly warnings?: string }).warnings !== "true")
-    return sendItems(reply, answer, { items, form, trailers });
+    return sendItems(reply, response, { items, form, trailers });
   const warningOf = (warning: string | undefined) =>
     warning === undefined ? "" : form.message(JSON.stringify({ warning }));
-  if (kind === "push") problems?.listen((warning) => void answer.send(warningOf(warning), Number.POSITIVE_INFINITY));
+  if (kind === "push") problems?.listen((warning) => void response.send(warningOf(warning), Number.POSITIVE_INFINITY));
   const end = () => warningOf(problems?.summary) + form.end();
-  return sendItems(reply, answer, { items, form: { ...form, end }, trailers });
+  return sendItems(reply, response, { items, form: { ...form, end }, trailers });
 }
 
 interface Items<Item> {
   readonly items: AsyncIterable<Item>;
-  readonly form: Form<Item>;
+  readonly form: ResponseFormat<Item>;
   readonly trailers?: () => Readonly<Record<string, string>> | undefined;
 }
 
 export async function sendItems<Item>(
   reply: FastifyReply,
-  answer: LongAnswer,
+  response: StreamingResponse,
   { items, form, trailers }: Items<Item>,
 ): Promise<void> {
-  const { signal } = answer;
-  answer.begin(reply, form.mediaType);
+  const { signal } = response;
+  response.begin(reply, form.mediaType);
   let last: string;
   try {
-    await answer.send(form.begin);
+    await response.send(form.begin);
     for await (const item of items) {
-      await answer.send(form.item(item));
+      await response.send(form.item(item));
       if (signal.aborted) break;
     }
     last = signal.aborted ? form.failure(signal.reason) : form.end();
   } catch (error) {
     last = form.failure(signal.aborted ? signal.reason : error);
   }
-  answer.end(last, trailers?.());
+  response.end(last, trailers?.());
 }

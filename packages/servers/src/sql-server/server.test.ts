@@ -60,10 +60,10 @@ test("a statement that cannot be executed gets a client error with the cause, ne
     ["/nothing", {}, 40400, /POST \/nothing does not exist/],
   ];
   for (const [path, body, code, message] of refused) {
-    const answer = await server.post(path, body);
-    const failure = answer.body as { readonly error_code: number; readonly message: string };
+    const response = await server.post(path, body);
+    const failure = response.body as { readonly error_code: number; readonly message: string };
     assert.equal(failure.error_code, code, `${path} ${JSON.stringify(body)}: ${failure.message}`);
-    assert.equal(answer.status, Math.floor(code / 100));
+    assert.equal(response.status, Math.floor(code / 100));
     assert.match(failure.message, message);
   }
 });

@@ -1,5 +1,6 @@
 /** ksqlDB's HTTP API in front of an engine. */
 
+import { BoundedMap } from "@samsa/env";
 import type { Engine } from "@samsa/sql";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
@@ -15,19 +16,19 @@ import { serveQuery } from "./endpoints/query.ts";
 import { serveQueryStream } from "./endpoints/query-stream.ts";
 import { serveStatus } from "./endpoints/status.ts";
 import { serveTerminate } from "./endpoints/terminate.ts";
-import { failureOf } from "./failure.ts";
-import { type SqlServerLimits, usualLimits } from "./limits.ts";
-import { LongAnswers } from "./long-answers.ts";
+import { errorResponseOf } from "./failure.ts";
+import { defaultLimits, type SqlServerLimits } from "./limits.ts";
 import { json } from "./media-types.ts";
-import { createServerForBoth } from "./one-port.ts";
-import type { SignIn } from "./people/sign-in.ts";
+import { createHttp1And2Server } from "./one-port.ts";
 import { type Body, readObject } from "./request-body.ts";
+import { StreamingResponses } from "./streaming-responses.ts";
+import type { Authenticator } from "./users/login.ts";
 
 interface SqlApiOptions extends HttpOptions {
   /** Not closed together with the server. */
   readonly engine: Engine;
   /** If undefined, all requests run as the server's own user. */
-  readonly signIn?: SignIn | undefined;
+  readonly authenticate?: Authenticator | undefined;
   readonly limits?: Partial<SqlServerLimits>;
 }
 
@@ -46,35 +47,35 @@ const endpoints = [
 ];
 
 export function createSqlServer(options: SqlApiOptions): FastifyInstance {
-  const { engine, signIn, certificate, limits: ownLimits = {} } = options;
-  const limits = { ...usualLimits, ...ownLimits };
-  const answers = new LongAnswers(limits);
+  const { engine, authenticate, certificate, limits: ownLimits = {} } = options;
+  const limits = { ...defaultLimits, ...ownLimits };
+  const responses = new StreamingResponses(limits);
   const { server, sessionOf } = createApiServer({
     ...options,
     realm: "ksql",
     limits,
     router: { maxParamLength: 1000 },
     publicRoutes: ["/", "/info", "/healthcheck"],
-    logIn: signIn ?? (async () => ({ engine, [Symbol.dispose]: () => {} })),
+    logIn: authenticate ?? (async () => ({ engine, [Symbol.dispose]: () => {} })),
     contentType: json,
     parseBody: (text) => readObject(text, "The body"),
     errorResponse(error, { body }) {
       const { ksql, sql } = (body ?? {}) as Body;
-      const failure = failureOf(error, String(ksql ?? sql ?? ""));
+      const failure = errorResponseOf(error, String(ksql ?? sql ?? ""));
       return { status: Math.floor(failure.error_code / 100), body: JSON.stringify(failure) };
     },
     notFound: ({ method, url }) => `${method} ${url} does not exist.`,
-    createServer: (listener) => createServerForBoth(listener, limits, certificate),
+    createServer: (listener) => createHttp1And2Server(listener, limits, certificate),
   });
   const callers = new WeakMap<Engine, Caller>();
   const callerOf = (request: FastifyRequest): Caller => {
     const { engine: own } = sessionOf(request);
-    const caller = callers.get(own) ?? { engine: own, outcomes: new Map() };
+    const caller = callers.get(own) ?? { engine: own, outcomes: new BoundedMap(limits.outcomesMax) };
     callers.set(own, caller);
     return caller;
   };
-  const context: SqlServerContext = { engine, callerOf, limits, answers };
-  server.addHook("preClose", () => answers.stopAll("The server is shutting down."));
+  const context: SqlServerContext = { engine, callerOf, limits, responses };
+  server.addHook("preClose", () => responses.stopAll("The server is shutting down."));
   for (const serve of endpoints) serve(server, context);
   return server;
 }

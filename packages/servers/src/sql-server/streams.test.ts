@@ -19,18 +19,18 @@ test("a query responds with one JSON array or with delimited lines", async () =>
   await using started = await startWithOrders();
   const { server, orders } = started;
   await orders.insert({ id: 9007199254740993n, city: "Oslo" });
-  const ask = (path: string, body: object, headers = {}) => server.text(path, body, headers);
+  const request = (path: string, body: object, headers = {}) => server.text(path, body, headers);
   assert.equal(
-    await ask("/query", { ksql: "SELECT * FROM orders EMIT CHANGES LIMIT 1;" }),
+    await request("/query", { ksql: "SELECT * FROM orders EMIT CHANGES LIMIT 1;" }),
     '[{"header":{"queryId":"query_1","schema":"`ID` BIGINT, `CITY` STRING"}},\n' +
       '{"row":{"columns":[9007199254740993,"Oslo"]}},\n{"finalMessage":"Limit Reached"}]\n',
   );
   const sql = "SELECT * FROM orders;";
-  assert.match(await ask("/query", { ksql: sql }), /"finalMessage":"Query Completed"\}\]\n$/);
+  assert.match(await request("/query", { ksql: sql }), /"finalMessage":"Query Completed"\}\]\n$/);
   const header = (id: string) => `{"queryId":"${id}","columnNames":["ID","CITY"],"columnTypes":["BIGINT","STRING"]}`;
-  assert.equal(await ask("/query-stream", { sql }), `${header("query_3")}\n[9007199254740993,"Oslo"]\n`);
+  assert.equal(await request("/query-stream", { sql }), `${header("query_3")}\n[9007199254740993,"Oslo"]\n`);
   assert.equal(
-    await ask("/query-stream", { sql }, { accept: "application/json" }),
+    await request("/query-stream", { sql }, { accept: "application/json" }),
     `[${header("query_4")},\n[9007199254740993,"Oslo"]]\n`,
   );
 });
@@ -41,19 +41,19 @@ test("a table's rows include the key, and deleted rows are sent in formats that 
   await engine.execute("CREATE TABLE t (id INT PRIMARY KEY, v INT) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');");
   const rows = engine.streams.get("T")?.rows;
   rows?.push({ columns: [1, 5] }, { columns: [1, null], isDeletion: true }, { columns: [2, 6] });
-  const ask = (path: string, text: string) => server.text(path, { ksql: text, sql: text });
+  const request = (path: string, text: string) => server.text(path, { ksql: text, sql: text });
   const first = (schema: string, id: number) => `[{"header":{"queryId":"query_${id}","schema":"${schema}"}},\n`;
   assert.equal(
-    await ask("/query", "SELECT * FROM t LIMIT 1;"),
+    await request("/query", "SELECT * FROM t LIMIT 1;"),
     `${first("`ID` INTEGER KEY, `V` INTEGER", 1)}{"row":{"columns":[1,5]}}]\n`,
     "a look-up has no message at its end: clients take each item for a row",
   );
   assert.equal(
-    await ask("/query", "SELECT * FROM t EMIT CHANGES LIMIT 2;"),
+    await request("/query", "SELECT * FROM t EMIT CHANGES LIMIT 2;"),
     `${first("`ID` INTEGER, `V` INTEGER", 2)}{"row":{"columns":[1,5]}},\n` +
       '{"row":{"columns":[1,null],"tombstone":true}},\n{"finalMessage":"Limit Reached"}]\n',
   );
-  const lines = await ask("/query-stream", "SELECT * FROM t EMIT CHANGES LIMIT 3;");
+  const lines = await request("/query-stream", "SELECT * FROM t EMIT CHANGES LIMIT 3;");
   assert.deepEqual(lines.split("\n").slice(1), ["[1,5]", "[2,6]", ""]);
 });
 
@@ -72,7 +72,7 @@ test("errors in rows are described on request, in each format", async () => {
   assert.deepEqual(JSON.parse(array)[1], { warning: "2 errors" });
 });
 
-test("the \"limit reached\" message is sent only if the LIMIT was reached", async () => {
+test('the "limit reached" message is sent only if the LIMIT was reached', async () => {
   await using started = await startWithOrders();
   const { server, orders } = started;
   await orders.insert({ id: 1, city: "Oslo" });

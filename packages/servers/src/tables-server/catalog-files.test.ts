@@ -49,8 +49,8 @@ test("a remote catalog cannot select a local directory", () => {
 });
 
 test("catalog settings are validated at startup", () => {
-  const settingsOf = (place: string, more: Record<string, string> = {}) =>
-    tablesCatalogOf(place, new Map(Object.entries(more)));
+  const settingsOf = (location: string, more: Record<string, string> = {}) =>
+    tablesCatalogOf(location, new Map(Object.entries(more)));
   const catalog = "samsa.tables.catalog";
   assert.equal(settingsOf("tables"), undefined);
   assert.deepEqual(settingsOf("https://polaris/api/catalog", { [`${catalog}.warehouse`]: "shop" }), {
@@ -63,6 +63,6 @@ test("catalog settings are validated at startup", () => {
     /must not contain a login: it belongs into SAMSA_TABLES_LOGIN/,
   );
   assert.throws(() => settingsOf("https://polaris?warehouse=shop"), /belongs into samsa\.tables\.catalog\.warehouse/);
-  assert.throws(() => settingsOf("https://"), /no valid URL/);
+  assert.throws(() => settingsOf("https://"), /not a valid URL/);
   assert.throws(() => settingsOf("https://polaris", { [`${catalog}.namespace`]: "a..b" }), /has no name/);
 });

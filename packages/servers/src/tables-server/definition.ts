@@ -6,8 +6,8 @@ import { type AttachedServer, type Attachment, defineServer } from "../definitio
 import { passwordAccess } from "../definition/password-access.ts";
 import { numberOf, textOf } from "../settings/setting-values.ts";
 import { tablesCatalogKeys, tablesCatalogOf } from "../settings/tables-catalog.ts";
-import { tablesPlaceOf } from "../settings/tables-place.ts";
-import type { FromTables, TopicsMessage } from "./messages.ts";
+import { tablesLocationOf } from "../settings/tables-location.ts";
+import type { MessageFromTables, TopicsMessage } from "./messages.ts";
 
 export interface TablesSettings {
   /** The folder, the bucket or the address of the catalog. */
@@ -63,11 +63,11 @@ export const tablesServer = defineServer<TablesSettings>({
   runsWithoutPort: true,
   settings(properties, { folder, logDirectories, isRequested }) {
     const commitIntervalMs = numberOf(properties, intervalKey, { defaultValue: defaultIntervalMs, lowest: 100 });
-    const place = textOf(properties, tablesLocationKey) ?? (isRequested ? join(folder, "tables") : undefined);
-    if (place === undefined) return undefined;
-    const catalog = tablesCatalogOf(place, properties);
-    if (catalog === undefined) tablesPlaceOf(place);
-    return { place, catalog, commitIntervalMs, registry: textOf(properties, registryKey), logDirectories };
+    const location = textOf(properties, tablesLocationKey) ?? (isRequested ? join(folder, "tables") : undefined);
+    if (location === undefined) return undefined;
+    const catalog = tablesCatalogOf(location, properties);
+    if (catalog === undefined) tablesLocationOf(location);
+    return { place: location, catalog, commitIntervalMs, registry: textOf(properties, registryKey), logDirectories };
   },
   access: passwordAccess("tables", "set samsa.tables.port=-1, which writes the tables without a catalog"),
   missing(node) {
@@ -100,7 +100,7 @@ function attach({ node, address, isRequested, start, send }: AttachedServer<Tabl
   return {
     // A free port is only known once the server listens.
     isOnDemand: message.tables.length === 0 && address.port !== 0 && !(isRequested && address.port > 0),
-    receive(received: FromTables) {
+    receive(received: MessageFromTables) {
       if (received.kind === "table written") node.tables.written(received.topicId, received.offsets);
       else send(message);
     },

@@ -16,12 +16,12 @@ const typeOfStatus: Readonly<Record<number, string>> = {
   503: "ServiceUnavailableException",
 };
 
-export interface FailedAnswer {
+export interface ErrorResponse {
   readonly status: number;
   readonly body: string;
 }
 
-export function failureOf(error: unknown): FailedAnswer {
+export function errorResponseOf(error: unknown): ErrorResponse {
   const { message = String(error), statusCode = 500 } = (error ?? {}) as Partial<HttpError>;
   const status =
     error instanceof LakeError

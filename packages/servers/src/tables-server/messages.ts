@@ -15,4 +15,4 @@ interface WrittenMessage {
 }
 
 /** `table topics` requests a `TopicsMessage`. */
-export type FromTables = WrittenMessage | { readonly kind: "table topics" };
+export type MessageFromTables = WrittenMessage | { readonly kind: "table topics" };

@@ -1,12 +1,12 @@
 /** Opens the folder or the bucket with the tables. */
 import type { World } from "@samsa/env";
 import { Warehouse } from "@samsa/lake";
-import { tablesPlaceOf } from "../settings/tables-place.ts";
-import { ExplainedStore } from "./explained-store.ts";
+import { tablesLocationOf } from "../settings/tables-location.ts";
+import { ErrorExplainingStore } from "./explained-store.ts";
 
 /** Throws `StartError`. */
-export function openWarehouse(place: string, world: World): Warehouse {
-  const { url, bucket, prefix, open } = tablesPlaceOf(place);
-  const store = bucket === undefined ? open(world) : new ExplainedStore(open(world));
+export function openWarehouse(location: string, world: World): Warehouse {
+  const { url, bucket, prefix, open } = tablesLocationOf(location);
+  const store = bucket === undefined ? open(world) : new ErrorExplainingStore(open(world));
   return new Warehouse({ store, url, prefix });
 }

@@ -7,26 +7,26 @@ import { listenAt } from "../http-security/api-server.ts";
 import { type OpenServer, registryOptionsOf, type ServerContext } from "../server-setup/setup.ts";
 import { clusterValues, valuesAt } from "./cluster-values.ts";
 import type { TablesSettings } from "./definition.ts";
-import type { FromTables, TopicsMessage } from "./messages.ts";
+import { allowAnonymous, createAuthenticator } from "./login.ts";
+import type { MessageFromTables, TopicsMessage } from "./messages.ts";
 import { openCatalog } from "./open-catalog.ts";
 import { openWarehouse } from "./open-warehouse.ts";
 import { createTablesServer } from "./server.ts";
-import { openToAll, signInAt } from "./sign-in.ts";
 
 export async function open(
-  { world, own, people, node, siblings, http }: ServerContext,
+  { world, own, sessions, node, siblings, http }: ServerContext,
   settings: TablesSettings,
 ): Promise<OpenServer> {
   if (node === undefined) throw new Error("The server of the tables needs a node.");
-  const { place, catalog, commitIntervalMs, logDirectories } = settings;
+  const { place: location, catalog, commitIntervalMs, logDirectories } = settings;
   const sibling = siblings.get("registry");
   const registry = sibling ? registryOptionsOf(sibling) : settings.registry && { url: settings.registry };
   const kafka = new Kafka({ ...own, logger: world.logger, clientId: "samsa-tables" });
   const tables = new Tables({
     ...{ world, kafka, commitIntervalMs, logDirectories },
-    versionsOf: catalog === undefined ? openPlace(place, world) : openCatalog(catalog, world),
+    versionsOf: catalog === undefined ? openLocation(location, world) : openCatalog(catalog, world),
     values: registry ? valuesAt(registry, world) : clusterValues(kafka, own, world),
-    committed: ({ topicId }, offsets) => node.send({ kind: "table written", topicId, offsets } satisfies FromTables),
+    committed: ({ topicId }, offsets) => node.send({ kind: "table written", topicId, offsets } satisfies MessageFromTables),
   });
   // The catalog must know the tables before it listens.
   await new Promise<void>((resolve) => {
@@ -35,13 +35,13 @@ export async function open(
       tables.setTopics(message.tables);
       resolve();
     });
-    node.send({ kind: "table topics" } satisfies FromTables);
+    node.send({ kind: "table topics" } satisfies MessageFromTables);
   });
-  const signIn = people === undefined ? openToAll(world) : signInAt(people, world);
-  const server = createTablesServer({ ...http, tables, world, signIn });
+  const authenticate = sessions === undefined ? allowAnonymous(world) : createAuthenticator(sessions, world);
+  const server = createTablesServer({ ...http, tables, world, authenticate });
   return {
     listen: (address) => listenAt(server, address),
-    ready: async () => ({ message: "The catalog of the tables is ready", place }),
+    ready: async () => ({ message: "The catalog of the tables is ready", place: location }),
     async close() {
       await server.close();
       await tables.close();
@@ -50,7 +50,7 @@ export async function open(
   };
 }
 
-function openPlace(place: string, world: World): (table: string) => TableVersions {
-  const warehouse = openWarehouse(place, world);
+function openLocation(location: string, world: World): (table: string) => TableVersions {
+  const warehouse = openWarehouse(location, world);
   return (table) => new StoredVersions(warehouse, table);
 }

@@ -5,24 +5,24 @@ import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { Warehouse } from "@samsa/lake";
-import { tablesPlaceOf } from "../settings/tables-place.ts";
-import { ExplainedStore } from "./explained-store.ts";
+import { tablesLocationOf } from "../settings/tables-location.ts";
+import { ErrorExplainingStore } from "./explained-store.ts";
 
 /** Returns the message of the first use of a bucket on a server that always answers like this. */
-async function complaintOf(answer: (response: ServerResponse) => void): Promise<string> {
+async function errorMessageOf(result: (response: ServerResponse) => void): Promise<string> {
   const server = createServer((request, response) => {
     request.resume();
-    request.on("end", () => answer(response));
+    request.on("end", () => result(response));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   try {
-    const { open, url, prefix } = tablesPlaceOf("s3://lake/shop", {
+    const { open, url, prefix } = tablesLocationOf("s3://lake/shop", {
       AWS_ACCESS_KEY_ID: "key",
       AWS_SECRET_ACCESS_KEY: "secret",
       AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     });
     const store = open(createRealWorld({ logger: silentLogger }));
-    const warehouse = new Warehouse({ store: new ExplainedStore(store), url, prefix });
+    const warehouse = new Warehouse({ store: new ErrorExplainingStore(store), url, prefix });
     return await warehouse.check().then(
       () => "",
       (error: Error) => error.message,
@@ -48,18 +48,18 @@ test("an object store error names the setting, followed by the store's message",
   ] as const;
   for (const [code, status, message] of refusals) {
     const body = `<Error><Code>${code}</Code><Message>Its words</Message></Error>`;
-    assert.match(await complaintOf((response) => response.writeHead(status).end(body)), message);
+    assert.match(await errorMessageOf((response) => response.writeHead(status).end(body)), message);
   }
 });
 
 test("an S3 server that ignores If-None-Match is rejected", async () => {
   assert.match(
-    await complaintOf((response) => response.writeHead(200).end()),
+    await errorMessageOf((response) => response.writeHead(200).end()),
     /^s3:\/\/lake replaces existing objects/,
   );
 });
 
 test("the tables location is a directory or a bucket", () => {
-  assert.throws(() => tablesPlaceOf("gs://lake"), /only folders and s3:/);
-  assert.throws(() => tablesPlaceOf("s3://"), /only folders and s3:/);
+  assert.throws(() => tablesLocationOf("gs://lake"), /only folders and s3:/);
+  assert.throws(() => tablesLocationOf("s3://"), /only folders and s3:/);
 });

@@ -5,14 +5,14 @@ import { Catalog, type CatalogResponse, type Tables } from "@samsa/lake";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
 import { HttpError } from "../http-security/http-error.ts";
-import { failureOf } from "./failure.ts";
-import type { SignIn } from "./sign-in.ts";
+import { errorResponseOf } from "./failure.ts";
+import type { Authenticator } from "./login.ts";
 
 export interface TablesServerOptions extends HttpOptions {
   /** Not closed together with the server. */
   readonly tables: Tables;
   readonly world: Pick<World, "clock">;
-  readonly signIn: SignIn;
+  readonly authenticate: Authenticator;
 }
 
 const limits = { bodyBytesMax: 16 * 1024 * 1024, connectionsMax: 1000, requestMsMax: 60_000 };
@@ -21,7 +21,7 @@ const jsonType = "application/json";
 const tokenPath = "/v1/oauth/tokens";
 
 export function createTablesServer(options: TablesServerOptions): FastifyInstance {
-  const { tables, world, signIn } = options;
+  const { tables, world, authenticate } = options;
   const catalog = new Catalog(tables, () => world.clock.nowMs());
   const { server, sessionOf } = createApiServer({
     ...options,
@@ -30,23 +30,23 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
     // The longest name of a topic has 249 characters.
     router: { maxParamLength: 1000 },
     publicRoutes: [tokenPath],
-    logIn: signIn.enter,
+    logIn: authenticate.enter,
     contentType: jsonType,
     parseBody: (text) => text,
-    errorResponse: failureOf,
+    errorResponse: errorResponseOf,
     notFound: ({ url }) => `There is nothing at ${url}.`,
   });
-  const rightsOf = (request: FastifyRequest) => sessionOf(request).rights;
+  const permissionsOf = (request: FastifyRequest) => sessionOf(request).permissions;
   const route = (
     method: "GET" | "HEAD" | "POST" | "PUT" | "DELETE",
     url: string,
-    answer: (request: FastifyRequest) => Promise<CatalogResponse>,
+    handler: (request: FastifyRequest) => Promise<CatalogResponse>,
   ) =>
     server.route({
       method,
       url,
       async handler(request, reply) {
-        const { status, body } = await answer(request);
+        const { status, body } = await handler(request);
         reply.code(status).header("content-type", jsonType);
         return reply.send(body === undefined ? undefined : Buffer.from(body));
       },
@@ -57,24 +57,24 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
       const path = (request.url.split("?")[0] ?? "").split("/").slice(2).map(decoded);
       const query = new URLSearchParams(/\?(.*)/.exec(request.url)?.[1]);
       const client = request.headers["x-client-version"]?.toString();
-      return catalog.handle({ method, path, query, client, body: String(request.body ?? "") }, rightsOf(request));
+      return catalog.handle({ method, path, query, client, body: String(request.body ?? "") }, permissionsOf(request));
     });
   route("POST", tokenPath, async (request) => {
-    const token = await signIn.issueToken(request, String(request.body ?? ""));
+    const token = await authenticate.issueToken(request, String(request.body ?? ""));
     return { status: 200, body: JSON.stringify(token) };
   });
   route("GET", "/samsa/tables", async (request) => {
-    return { status: 200, body: JSON.stringify(await tables.states(rightsOf(request))) };
+    return { status: 200, body: JSON.stringify(await tables.states(permissionsOf(request))) };
   });
   route("GET", "/samsa/topics/:topic", async (request) => {
     const { topic } = request.params as { readonly topic: string };
-    await rightsOf(request).require("READ", topic);
+    await permissionsOf(request).require("READ", topic);
     return { status: 200, body: JSON.stringify((await tables.state(topic)) ?? null) };
   });
   route("POST", "/samsa/topics/:topic/rebuild", async (request) => {
     const { topic } = request.params as { readonly topic: string };
     // Rows that the topic no longer has are lost, and the response has the table's state.
-    for (const right of ["DELETE", "READ"] as const) await rightsOf(request).require(right, topic);
+    for (const permission of ["DELETE", "READ"] as const) await permissionsOf(request).require(permission, topic);
     const upgrade = (request.query as { readonly upgrade?: string }).upgrade === "true";
     return { status: 200, body: JSON.stringify(await tables.rebuild(topic, { upgrade })) };
   });

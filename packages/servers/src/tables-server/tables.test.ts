@@ -11,17 +11,17 @@ import { readTableRows } from "@samsa/lake/testing";
 import { FolderStore } from "@samsa/stores";
 import { type StartNodeOptions, startNode } from "samsa";
 import { clusterLogin } from "../http-security/cluster-login.ts";
-import { People } from "../http-security/people.ts";
+import { UserSessions } from "../http-security/user-sessions.ts";
+import { allowAnonymous, createAuthenticator } from "./login.ts";
 import { createTablesServer } from "./server.ts";
-import { openToAll, signInAt } from "./sign-in.ts";
 
-interface Answer {
+interface TestResponse {
   readonly status: number;
   // biome-ignore lint/suspicious/noExplicitAny: the answers are checked as they are used.
   readonly body: any;
 }
 
-interface Place {
+interface Location {
   readonly kafka: Kafka;
   readonly tables: Tables;
   readonly store: PassingStore;
@@ -33,7 +33,7 @@ interface Place {
     url: string,
     body?: object | string,
     headers?: Record<string, string>,
-  ): Promise<Answer>;
+  ): Promise<TestResponse>;
 }
 
 /** A folder that can be away. */
@@ -46,7 +46,7 @@ class PassingStore extends FolderStore {
 }
 
 /** With `users`, they must log in. */
-async function withTables(body: (place: Place) => Promise<void>, options: StartNodeOptions = {}): Promise<void> {
+async function withTables(body: (location: Location) => Promise<void>, options: StartNodeOptions = {}): Promise<void> {
   await using node = await startNode({ topics: { orders: 2 }, ...options });
   const folder = mkdtempSync(join(tmpdir(), "samsa-tables-"));
   const world = createRealWorld({ logger: silentLogger });
@@ -60,9 +60,9 @@ async function withTables(body: (place: Place) => Promise<void>, options: StartN
     committed: () => {},
   });
   const { sasl: _, ...connection } = node.clientOptions;
-  const people = new People({ clock: world.clock, logIn: clusterLogin(() => connection) });
-  const signIn = options.users === undefined ? openToAll(world) : signInAt(people, world);
-  const server = createTablesServer({ tables, world, signIn, ownNames: ["localhost"] });
+  const sessions = new UserSessions({ clock: world.clock, logIn: clusterLogin(() => connection) });
+  const authenticate = options.users === undefined ? allowAnonymous(world) : createAuthenticator(sessions, world);
+  const server = createTablesServer({ tables, world, authenticate, ownNames: ["localhost"] });
   const topics: Parameters<Tables["setTopics"]>[0][number][] = [];
   try {
     await body({
@@ -76,14 +76,14 @@ async function withTables(body: (place: Place) => Promise<void>, options: StartN
       async ask(method, url, payload, headers = {}) {
         const text =
           payload === undefined ? {} : { payload: typeof payload === "string" ? payload : JSON.stringify(payload) };
-        const answer = await server.inject({ method, url, headers, ...text });
-        return { status: answer.statusCode, body: answer.body === "" ? undefined : JSON.parse(answer.body) };
+        const response = await server.inject({ method, url, headers, ...text });
+        return { status: response.statusCode, body: response.body === "" ? undefined : JSON.parse(response.body) };
       },
     });
   } finally {
     await server.close();
     await tables.close();
-    await people.close();
+    await sessions.close();
     await kafka.close();
     rmSync(folder, { recursive: true, force: true });
   }
@@ -92,10 +92,11 @@ async function withTables(body: (place: Place) => Promise<void>, options: StartN
 const orders = "/v1/namespaces/kafka/tables/orders";
 
 test("an engine that loads a table gets every acknowledged record, also those of transactions", () =>
-  withTables(async ({ kafka, add, ask }) => {
+  withTables(async ({ kafka, add, ask: request }) => {
     await add("orders");
     const producer = kafka.producer({ transactionalId: "shop" });
-    const rowsAfter = async () => (await ask("GET", orders)).body.metadata.snapshots.at(-1)?.summary["total-records"];
+    const rowsAfter = async () =>
+      (await request("GET", orders)).body.metadata.snapshots.at(-1)?.summary["total-records"];
     for (let round = 1; round <= 3; round++) {
       // The marker of the transaction is an offset without a record.
       await producer.transaction((transaction) => transaction.send("orders", { value: `{"n":${round}}` }));
@@ -108,46 +109,46 @@ test("an engine that loads a table gets every acknowledged record, also those of
       })
       .catch(() => {});
     assert.equal(await rowsAfter(), "3");
-    const { body } = await ask("GET", "/samsa/tables");
+    const { body } = await request("GET", "/samsa/tables");
     assert.deepEqual([body[0].rows, body[0].lag, body[0].problem], [3, 0, null]);
-    assert.deepEqual((await ask("GET", "/v1/namespaces")).body, { namespaces: [["kafka"]] });
-    assert.deepEqual((await ask("GET", "/v1/namespaces/kafka/tables")).body.identifiers, [
+    assert.deepEqual((await request("GET", "/v1/namespaces")).body, { namespaces: [["kafka"]] });
+    assert.deepEqual((await request("GET", "/v1/namespaces/kafka/tables")).body.identifiers, [
       { namespace: ["kafka"], name: "orders" },
     ]);
-    assert.equal((await ask("HEAD", orders)).status, 204);
-    assert.equal((await ask("GET", `${orders}x`)).body.error.type, "NoSuchTableException");
+    assert.equal((await request("HEAD", orders)).status, 204);
+    assert.equal((await request("GET", `${orders}x`)).body.error.type, "NoSuchTableException");
   }));
 
 test("other query engines can modify a table, but not its set of records", () =>
-  withTables(async ({ kafka, add, ask }) => {
+  withTables(async ({ kafka, add, ask: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
-    const { metadata } = (await ask("GET", orders)).body;
+    const { metadata } = (await request("GET", orders)).body;
     const uuid = { type: "assert-table-uuid", uuid: metadata["table-uuid"] };
     const set = (updates: object, requirement: object = uuid) =>
-      ask("POST", orders, { requirements: [requirement], updates: [{ action: "set-properties", updates }] });
+      request("POST", orders, { requirements: [requirement], updates: [{ action: "set-properties", updates }] });
     assert.equal((await set({ owner: "mia" })).body.metadata.properties.owner, "mia");
     assert.equal((await set({ owner: "eve" }, { ...uuid, uuid: "other" })).status, 409);
     assert.match((await set({ "samsa.offset.0": "0" })).body.error.message, /is read-only: only Samsa can change it/);
     const unknown = { requirements: [uuid], updates: [{ action: "add-spec" }] };
-    assert.match((await ask("POST", orders, unknown)).body.error.message, /does not support the update add-spec/);
+    assert.match((await request("POST", orders, unknown)).body.error.message, /does not support the update add-spec/);
     const updates = [{ action: "set-current-schema", "schema-id": 99 }];
-    assert.match((await ask("POST", orders, { updates })).body.error.message, /no current schema/);
+    assert.match((await request("POST", orders, { updates })).body.error.message, /no current schema/);
     assert.match(
-      (await ask("POST", orders, { updates: [{ action: "add-snapshot" }] })).body.error.message,
+      (await request("POST", orders, { updates: [{ action: "add-snapshot" }] })).body.error.message,
       /is incomplete/,
     );
     const schema = { type: "struct", fields: [{ id: 9, name: "tags", type: { type: "list" } }] };
     const incomplete = [{ action: "add-schema", schema, "last-column-id": 9 }];
-    assert.match((await ask("POST", orders, { updates: incomplete })).body.error.message, /is incomplete/);
-    assert.match((await ask("DELETE", orders)).body.error.message, /Create a table from a topic/);
+    assert.match((await request("POST", orders, { updates: incomplete })).body.error.message, /is incomplete/);
+    assert.match((await request("DELETE", orders)).body.error.message, /Create a table from a topic/);
   }));
 
 test("a table that belongs to another topic is refused until it is replaced", () =>
-  withTables(async ({ kafka, tables, add, ask }) => {
+  withTables(async ({ kafka, tables, add, ask: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
-    await ask("GET", orders);
+    await request("GET", orders);
     await kafka.admin().topics.create([{ name: "other", partitions: 1 }]);
     await kafka.producer().send("other", { value: '{"m":1}' });
     await add("other", "orders");
@@ -158,24 +159,24 @@ test("a table that belongs to another topic is refused until it is replaced", ()
     assert.match((await other())?.problem ?? "", /belongs to the topic orders/);
     assert.equal((await other())?.isRefused, true);
     assert.match(
-      (await ask("POST", "/samsa/topics/other/rebuild")).body.error.message,
+      (await request("POST", "/samsa/topics/other/rebuild")).body.error.message,
       /belongs to the topic orders, which still exists/,
     );
-    assert.equal((await ask("GET", orders)).body.metadata.properties["samsa.topic"], "orders");
-    assert.equal((await ask("POST", "/samsa/topics/orders/rebuild")).status, 200);
-    const { metadata } = (await ask("GET", orders)).body;
+    assert.equal((await request("GET", orders)).body.metadata.properties["samsa.topic"], "orders");
+    assert.equal((await request("POST", "/samsa/topics/orders/rebuild")).status, 200);
+    const { metadata } = (await request("GET", orders)).body;
     assert.equal(metadata.snapshots.length, 1);
     assert.equal(metadata.snapshots[0].summary["total-records"], "1");
   }));
 
 test("an integer column is widened as soon as a record has a fractional value", () =>
-  withTables(async ({ kafka, add, ask, rows }) => {
+  withTables(async ({ kafka, add, ask: request, rows }) => {
     await add("orders");
     const producer = kafka.producer();
     const values = ['{"price":10,"id":9007199254740993}', '{"price":null}', '{"price":9.5,"id":0.5}', '{"price":8}'];
     for (const value of values) {
       await producer.send("orders", { key: "k", value });
-      assert.equal((await ask("GET", orders)).status, 200);
+      assert.equal((await request("GET", orders)).status, 200);
     }
     const found = (await rows("orders")).toSorted((a, b) => Number(a.kafka_offset) - Number(b.kafka_offset));
     assert.deepEqual(
@@ -191,13 +192,13 @@ test("an integer column is widened as soon as a record has a fractional value", 
   }));
 
 test("a table can keep only the latest row of each key, and a tombstone deletes the row", () =>
-  withTables(async ({ kafka, add, ask, rows }) => {
+  withTables(async ({ kafka, add, ask: request, rows }) => {
     await add("orders", "orders", true);
     const producer = kafka.producer();
     const latest = async () => {
-      assert.equal((await ask("GET", orders)).status, 200);
+      assert.equal((await request("GET", orders)).status, 200);
       const found = (await rows("orders")).map(({ kafka_key, n }) => `${kafka_key} ${n}`);
-      const [state] = (await ask("GET", "/samsa/tables")).body;
+      const [state] = (await request("GET", "/samsa/tables")).body;
       assert.deepEqual([state.isLatest, state.rows, state.lag], [true, found.length, 0]);
       return found.sort();
     };
@@ -213,35 +214,35 @@ test("a table can keep only the latest row of each key, and a tombstone deletes 
     assert.deepEqual(await latest(), ["a 3", "b 0.5"]);
     await producer.send("orders", { key: "a", value: null });
     assert.deepEqual(await latest(), ["b 0.5"]);
-    assert.equal((await ask("POST", "/samsa/topics/orders/rebuild")).status, 200);
+    assert.equal((await request("POST", "/samsa/topics/orders/rebuild")).status, 200);
     assert.deepEqual(await latest(), ["b 0.5"]);
   }));
 
 test("while the object store is down, the table falls behind and reports its lag", () =>
-  withTables(async ({ kafka, store, add, ask }) => {
+  withTables(async ({ kafka, store, add, ask: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
-    assert.equal((await ask("GET", orders)).status, 200);
+    assert.equal((await request("GET", orders)).status, 200);
     store.isAway = true;
     for (let n = 2; n <= 4; n++) await kafka.producer().send("orders", { value: `{"n":${n}}` });
-    assert.equal((await ask("GET", orders)).status, 503);
-    const state = async () => (await ask("GET", "/samsa/tables")).body[0];
+    assert.equal((await request("GET", orders)).status, 503);
+    const state = async () => (await request("GET", "/samsa/tables")).body[0];
     const { rows, lag, problem, isRefused } = await state();
     assert.deepEqual([rows, lag, problem, isRefused], [1, 3, "the store is away", false]);
     store.isAway = false;
-    assert.equal((await ask("GET", orders)).status, 200);
+    assert.equal((await request("GET", orders)).status, 200);
     assert.deepEqual([(await state()).rows, (await state()).problem], [4, null]);
   }));
 
 test("the catalog rejects cross-origin requests", () =>
-  withTables(async ({ ask }) => {
-    assert.equal((await ask("GET", "/samsa/tables", undefined, { host: "evil.example" })).status, 403);
-    assert.equal((await ask("POST", orders, {}, { origin: "https://evil.example" })).status, 403);
+  withTables(async ({ ask: request }) => {
+    assert.equal((await request("GET", "/samsa/tables", undefined, { host: "evil.example" })).status, 403);
+    assert.equal((await request("POST", orders, {}, { origin: "https://evil.example" })).status, 403);
   }));
 
 test("users see the tables whose topics they may read, with a password or a token", () =>
   withTables(
-    async ({ kafka, add, ask }) => {
+    async ({ kafka, add, ask: request }) => {
       await kafka.admin().topics.create([{ name: "salaries", partitions: 1 }]);
       const acl = {
         resourceType: "TOPIC",
@@ -254,21 +255,21 @@ test("users see the tables whose topics they may read, with a password or a toke
       const basic = (name: string, password: string) => ({
         authorization: `Basic ${Buffer.from(`${name}:${password}`).toString("base64")}`,
       });
-      assert.equal((await ask("GET", orders)).status, 401);
-      assert.equal((await ask("GET", orders, undefined, basic("mia", "wrong"))).status, 401);
+      assert.equal((await request("GET", orders)).status, 401);
+      assert.equal((await request("GET", orders, undefined, basic("mia", "wrong"))).status, 401);
       const form = (password: string) => `grant_type=client_credentials&client_id=mia&client_secret=${password}`;
-      assert.equal((await ask("POST", "/v1/oauth/tokens", form("wrong"))).status, 401);
-      const { access_token: token } = (await ask("POST", "/v1/oauth/tokens", form("secret"))).body;
+      assert.equal((await request("POST", "/v1/oauth/tokens", form("wrong"))).status, 401);
+      const { access_token: token } = (await request("POST", "/v1/oauth/tokens", form("secret"))).body;
       for (const headers of [basic("mia", "secret"), { authorization: `Bearer ${token}` }]) {
-        const listed = (await ask("GET", "/v1/namespaces/kafka/tables", undefined, headers)).body.identifiers;
+        const listed = (await request("GET", "/v1/namespaces/kafka/tables", undefined, headers)).body.identifiers;
         assert.deepEqual(
           listed.map(({ name }: { readonly name: string }) => name),
           ["orders"],
         );
-        assert.equal((await ask("GET", orders, undefined, headers)).status, 200);
-        assert.equal((await ask("GET", "/v1/namespaces/kafka/tables/salaries", undefined, headers)).status, 403);
-        assert.equal((await ask("POST", orders, {}, headers)).status, 403);
-        assert.equal((await ask("GET", "/samsa/tables", undefined, headers)).body.length, 1);
+        assert.equal((await request("GET", orders, undefined, headers)).status, 200);
+        assert.equal((await request("GET", "/v1/namespaces/kafka/tables/salaries", undefined, headers)).status, 403);
+        assert.equal((await request("POST", orders, {}, headers)).status, 403);
+        assert.equal((await request("GET", "/samsa/tables", undefined, headers)).body.length, 1);
       }
     },
     {
@@ -282,14 +283,14 @@ test("users see the tables whose topics they may read, with a password or a toke
   ));
 
 test("the catalog's routes and parameters have the statuses and error types of the specification", () =>
-  withTables(async ({ kafka, tables, add, ask }) => {
+  withTables(async ({ kafka, tables, add, ask: send }) => {
     await add("orders");
-    const outcome = async (...request: Parameters<typeof ask>) => {
-      const { status, body } = await ask(...request);
+    const outcome = async (...request: Parameters<typeof send>) => {
+      const { status, body } = await send(...request);
       return body?.error === undefined ? status : `${status} ${body.error.type}`;
     };
-    assert.deepEqual((await ask("GET", "/v1/namespaces?parent=kafka")).body, { namespaces: [] });
-    assert.deepEqual((await ask("GET", "/v1/namespaces?parent=&pageToken=")).body, { namespaces: [["kafka"]] });
+    assert.deepEqual((await send("GET", "/v1/namespaces?parent=kafka")).body, { namespaces: [] });
+    assert.deepEqual((await send("GET", "/v1/namespaces?parent=&pageToken=")).body, { namespaces: [["kafka"]] });
     for (const path of ["?parent=other", "?parent=kafka%1Fkafka", "/other", "/other/tables"])
       assert.equal(await outcome("GET", `/v1/namespaces${path}`), "404 NoSuchNamespaceException");
     assert.equal(await outcome("HEAD", "/v1/namespaces/kafka"), 204);
@@ -304,42 +305,42 @@ test("the catalog's routes and parameters have the statuses and error types of t
     for (const n of [1, 2]) {
       const timestamp = Date.now();
       await kafka.producer().send("orders", { value: `{"n":${n}}` });
-      const { metadata } = (await ask("GET", `${orders}?snapshots=refs`)).body;
+      const { metadata } = (await send("GET", `${orders}?snapshots=refs`)).body;
       assert.equal(metadata.snapshots.length, 1);
       const stored = (await tables.load("orders")).metadata.snapshots.at(-1);
       assert((stored?.["timestamp-ms"] ?? 0) >= timestamp, "a stored snapshot is not older than its records");
-      const { body } = await ask("GET", orders, undefined, { "x-client-version": "PyIceberg 0.12.0" });
+      const { body } = await send("GET", orders, undefined, { "x-client-version": "PyIceberg 0.12.0" });
       assert.equal(body.metadata.snapshots.at(-1)["timestamp-ms"], stored?.["timestamp-ms"]);
     }
   }));
 
 test("a table counts the records that were deleted before they were written to it", () =>
-  withTables(async ({ kafka, store, add, ask }) => {
+  withTables(async ({ kafka, store, add, ask: request }) => {
     await add("orders");
-    await ask("GET", orders);
+    await request("GET", orders);
     store.isAway = true;
     for (const n of [1, 2, 3]) await kafka.producer().send("orders", { partition: 1, value: `{"n":${n}}` });
     await kafka.admin().records.delete([{ topic: "orders", partition: 1, offset: 2 }]);
     store.isAway = false;
-    await ask("GET", orders);
-    const [{ rows, missedRecords, warnings }] = (await ask("GET", "/samsa/tables")).body;
+    await request("GET", orders);
+    const [{ rows, missedRecords, warnings }] = (await request("GET", "/samsa/tables")).body;
     assert.deepEqual([rows, missedRecords], [1, 2]);
     assert.match(warnings[0], /missed up to 2 records/);
   }));
 
 test("a table with the latest rows keeps a large value that Debezium marks as unchanged", () =>
-  withTables(async ({ kafka, add, ask, rows }) => {
+  withTables(async ({ kafka, add, ask: request, rows }) => {
     await add("orders", "orders", true);
     const unchanged = "__debezium_unavailable_value";
     const send = (key: string, value: object) => kafka.producer().send("orders", { key, value: JSON.stringify(value) });
     await send("stored", { n: 1, text: "long", list: ["a"], after: { text: "nested" } });
-    await ask("GET", orders);
+    await request("GET", orders);
     for (const n of [2, 3])
       await send("stored", { n, text: unchanged, list: [unchanged], after: { n, text: unchanged } });
     await send("batch", { n: 1, text: "other" });
     await send("batch", { n: 2, text: unchanged });
     await send("unknown", { n: 1, text: unchanged });
-    await ask("GET", orders);
+    await request("GET", orders);
     const found = (await rows("orders")).map((row) => [
       row.kafka_key,
       row.n,
@@ -356,16 +357,16 @@ test("a table with the latest rows keeps a large value that Debezium marks as un
   }));
 
 test("a table of an earlier release keeps its columns in a rebuild, and gets new ones in an upgrade", () =>
-  withTables(async ({ kafka, tables, add, ask }) => {
+  withTables(async ({ kafka, tables, add, ask: request }) => {
     await add("orders");
     const headers = { "samsa.types": '{"topic":"orders","value":"struct<at timestamptz(9) as text>"}' };
     await kafka.producer().send("orders", { headers, value: '{"at":"2026-02-28T00:00:00.123456789Z"}' });
     const updates = [{ action: "remove-properties", removals: ["samsa.columns"] }] as const;
     await tables.writerOf("orders").versions.commit(await tables.loadForReader("orders"), { updates, nowMs: 0 });
     const after = async (query: string) => {
-      await ask("POST", `/samsa/topics/orders/rebuild${query}`);
-      await ask("GET", orders);
-      const { columns, hasOutdatedColumns, warnings } = (await ask("GET", "/samsa/topics/orders")).body;
+      await request("POST", `/samsa/topics/orders/rebuild${query}`);
+      await request("GET", orders);
+      const { columns, hasOutdatedColumns, warnings } = (await request("GET", "/samsa/topics/orders")).body;
       return [columns[0].type, hasOutdatedColumns, warnings];
     };
     assert.deepEqual(await after(""), ["string", true, []]);

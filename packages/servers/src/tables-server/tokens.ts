@@ -2,7 +2,7 @@
  * OAuth tokens as Iceberg's clients want them: they send a user's name and password once (grant type
  * `client_credentials`), and then the token with each request. The cluster's users are the clients.
  */
-import type { World } from "@samsa/env";
+import { BoundedMap, type World } from "@samsa/env";
 import type { Credentials } from "../http-security/cluster-login.ts";
 
 /** As Iceberg's catalogs usually say. */
@@ -17,8 +17,7 @@ interface Issued {
 
 export class Tokens {
   readonly #world: Pick<World, "clock" | "random">;
-  /** The oldest first. */
-  readonly #issued = new Map<string, Issued>();
+  readonly #issued = new BoundedMap<string, Issued>(tokensMax);
 
   constructor(world: Pick<World, "clock" | "random">) {
     this.#world = world;
@@ -28,8 +27,6 @@ export class Tokens {
   issue(credentials: Credentials): object {
     const { clock, random } = this.#world;
     const token = random.bytes(tokenBytes).toString("hex");
-    const [oldest] = this.#issued.keys();
-    if (this.#issued.size >= tokensMax && oldest !== undefined) this.#issued.delete(oldest);
     this.#issued.set(token, { credentials, untilMs: clock.monotonicMs() + validMs });
     return {
       access_token: token,

@@ -14,19 +14,19 @@ import { openService } from "@samsa/sql";
 import { FolderStore } from "@samsa/stores";
 import type { FastifyInstance } from "fastify";
 import type { RunningNode } from "samsa";
+import { createAuthenticator as connectAuthenticator } from "../connect-server/login.ts";
 import { createConnectServer } from "../connect-server/server.ts";
-import { signInAt as connectSignIn } from "../connect-server/sign-in.ts";
-import { createPageServer } from "../console/page-server.ts";
+import { createConsoleHttpServer } from "../console/http-server.ts";
 import { clusterLogin } from "../http-security/cluster-login.ts";
-import { People } from "../http-security/people.ts";
+import { UserSessions } from "../http-security/user-sessions.ts";
+import { createAuthenticator as registryAuthenticator } from "../registry-server/login.ts";
 import { createRegistryServer } from "../registry-server/server.ts";
-import { signInAt as registrySignIn } from "../registry-server/sign-in.ts";
-import { connectAsker } from "../sql-server/connect-asker.ts";
-import { readRules } from "../sql-server/people/read-rules.ts";
-import { signInAt as sqlSignIn } from "../sql-server/people/sign-in.ts";
+import { connectRequesterFactory } from "../sql-server/connect-requester.ts";
 import { createSqlServer } from "../sql-server/server.ts";
+import { createAuthenticator as sqlAuthenticator } from "../sql-server/users/login.ts";
+import { readRules } from "../sql-server/users/read-rules.ts";
+import { createAuthenticator as tablesAuthenticator } from "../tables-server/login.ts";
 import { createTablesServer } from "../tables-server/server.ts";
-import { signInAt as tablesSignIn } from "../tables-server/sign-in.ts";
 import { KnownBrokers } from "../web-gateway/known-brokers.ts";
 import { WebGateway } from "../web-gateway/web-gateway.ts";
 
@@ -47,8 +47,8 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   const own = { ...node.clientOptions, logger: silentLogger };
   const kafka = stack.use(new Kafka(own));
   const logIn = clusterLogin(() => ({ brokers: node.bootstrapServers }));
-  const people = new People({ clock: world.clock, logIn });
-  stack.defer(() => people.close());
+  const sessions = new UserSessions({ clock: world.clock, logIn });
+  stack.defer(() => sessions.close());
   const routes: Route[] = [];
   const urls: Record<string, string> = {};
   const serve = async (name: string, create: () => FastifyInstance | Promise<FastifyInstance>): Promise<string> => {
@@ -67,13 +67,13 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
 
   const { worker } = stack.use(await openTestWorker(node.clientOptions));
   const plain = await serve("connect", () =>
-    createConnectServer({ worker, signIn: connectSignIn(people), version: "1" }),
+    createConnectServer({ worker, authenticate: connectAuthenticator(sessions), version: "1" }),
   );
   const connect = plain.replace("//", `//${login}@`);
 
   const registry = stack.use(await openRegistry(own));
   const schemas = await serve("registry", () =>
-    createRegistryServer({ registry, signIn: registrySignIn(people, "_schemas") }),
+    createRegistryServer({ registry, authenticate: registryAuthenticator(sessions, "_schemas") }),
   );
   registry.join({ scheme: "http", host: "127.0.0.1", port: Number(new URL(schemas).port) });
 
@@ -85,18 +85,18 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   });
   stack.defer(() => tables.close());
   const catalog = await serve("tables", () =>
-    createTablesServer({ tables, world, signIn: tablesSignIn(people, world) }),
+    createTablesServer({ tables, world, authenticate: tablesAuthenticator(sessions, world) }),
   );
 
   const stateDirectory = join(folder, "sql");
   const engine = stack.use(await openService({ ...own, stateDirectory, readRules }));
-  const askConnectFor = connectAsker({ connect });
+  const askConnectFor = connectRequesterFactory({ connect });
   await serve("sql", () =>
-    createSqlServer({ engine, signIn: sqlSignIn(engine, people, { tls: undefined, askConnectFor }) }),
+    createSqlServer({ engine, authenticate: sqlAuthenticator(engine, sessions, { tls: undefined, askConnectFor }) }),
   );
 
   await serve("console", () =>
-    createPageServer({
+    createConsoleHttpServer({
       ...{ login: logIn, bootstrapServers: node.bootstrapServers, certificate: undefined, inside: undefined },
       ...{ isReadOnly: false, pagesDirectory: mkdtempSync(join(folder, "pages-")), allowedHosts: [] },
       ...{ registry: { url: schemas }, connect: { url: connect }, tables: { url: catalog } },
@@ -104,7 +104,7 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   );
 
   const brokers = new KnownBrokers(world.clock, async () => new Map([[1, { host: "127.0.0.1", port: node.port }]]));
-  const gateway = stack.use(new WebGateway({ world, brokers, origins: [], wantsLogin: true, isBehindProxy: false }));
+  const gateway = stack.use(new WebGateway({ world, brokers, origins: [], requiresLogin: true, isBehindProxy: false }));
   urls.gateway = `ws://127.0.0.1:${await gateway.listen({ host: "127.0.0.1", port: 0 })}/kafka`;
   return { routes, urls, kafka, worker, tables };
 }

@@ -2,34 +2,37 @@
 
 import { shownAddress } from "@samsa/commands/terminal";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { isLoopback, metricsWantToken } from "../http-security/open-listener.ts";
+import { isLoopback, metricsRequireToken } from "../http-security/open-listener.ts";
 import { reachableHost } from "../settings/machine-name.ts";
 import type { MetricsSettings } from "../settings/metrics-settings.ts";
-import type { WatchOptions } from "./watch-requests.ts";
+import type { MonitoringOptions } from "./watch-requests.ts";
 
 /** More than a few monitoring systems need. */
 const connectionsMax = 100;
 
-export interface OpenWatchPort {
+export interface MonitoringPort {
   /** The address that Prometheus scrapes. */
   readonly address: string;
   close(): void;
 }
 
-export interface WatchedNode {
-  readonly node: WatchOptions["node"];
+export interface MonitoredNode {
+  readonly node: MonitoringOptions["node"];
   readonly config: BrokerConfig;
 }
 
 /** Returns undefined if no port is configured. Rejects with the system error if the port cannot be opened. */
-export async function openWatchPort(
+export async function openMonitoringPort(
   { port, host, token }: MetricsSettings,
-  { node, config }: WatchedNode,
-): Promise<OpenWatchPort | undefined> {
+  { node, config }: MonitoredNode,
+): Promise<MonitoringPort | undefined> {
   if (port < 0) return undefined;
-  const { createWatchServer } = await import("./watch-requests.ts");
+  const { createMonitoringServer } = await import("./watch-requests.ts");
   const names = isLoopback(host) ? [] : undefined;
-  const server = createWatchServer({ node, access: { token, isSecured: metricsWantToken(config, host), names } });
+  const server = createMonitoringServer({
+    node,
+    access: { token, isSecured: metricsRequireToken(config, host), names },
+  });
   server.maxConnections = connectionsMax;
   await new Promise<void>((resolve, reject) => {
     // The listener stays registered: later errors, such as EMFILE, concern single connections only.

@@ -3,7 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import type { ProcessMetrics } from "@samsa/broker";
 import { idleRatioOfProcess } from "./idle-ratio.ts";
 
-export class ProcessWatch {
+export class ProcessMonitor {
   readonly #idle = idleRatioOfProcess();
 
   async look(): Promise<ProcessMetrics> {

@@ -1,2 +1,2 @@
 /** The paths for metrics and health checks. */
-export const watchPaths: readonly string[] = ["/metrics", "/metrics/clients", "/healthz", "/readyz"];
+export const monitoringPaths: readonly string[] = ["/metrics", "/metrics/clients", "/healthz", "/readyz"];

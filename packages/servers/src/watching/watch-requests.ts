@@ -9,13 +9,13 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Node } from "@samsa/broker";
 import { foreignHost } from "@samsa/console/foreign-host";
-import { ProcessWatch } from "./process-watch.ts";
-import { watchPaths } from "./watch-paths.ts";
+import { ProcessMonitor } from "./process-watch.ts";
+import { monitoringPaths } from "./watch-paths.ts";
 
 /** Concurrent requests for metrics. */
 const looksMax = 4;
 
-export interface WatchAccess {
+export interface MonitoringAccess {
   /** The bearer token for `/metrics`; undefined if none is set. */
   readonly token: string | undefined;
   /** Whether some clients lack the permission to see all topics. Then `/metrics` requires the token. */
@@ -24,19 +24,19 @@ export interface WatchAccess {
   readonly names: readonly string[] | undefined;
 }
 
-export interface WatchOptions {
+export interface MonitoringOptions {
   readonly node: Pick<Node, "metrics" | "clientMetrics" | "reasonsAgainstReadiness">;
-  readonly access: WatchAccess;
+  readonly access: MonitoringAccess;
 }
 
-interface Answer {
+interface TestResponse {
   readonly status: number;
   /** Full sentences. */
   readonly reasons: readonly string[];
 }
 
-export function createWatchServer({ node, access }: WatchOptions): Server {
-  const figures = new ProcessWatch();
+export function createMonitoringServer({ node, access }: MonitoringOptions): Server {
+  const metrics = new ProcessMonitor();
   let looks = 0;
 
   async function sendMetrics(
@@ -73,24 +73,25 @@ export function createWatchServer({ node, access }: WatchOptions): Server {
       send(request, response, { status: 403, reasons: ["Unknown host name. Use the node's address."] });
     else if (request.method !== "GET" && request.method !== "HEAD")
       send(request, response, { status: 405, reasons: ["Only GET is supported."] });
-    else if (path === "/metrics") void sendMetrics(request, response, async () => node.metrics(await figures.look()));
+    else if (path === "/metrics") void sendMetrics(request, response, async () => node.metrics(await metrics.look()));
     else if (path === "/metrics/clients") void sendMetrics(request, response, async () => node.clientMetrics());
     else if (path === "/healthz") send(request, response, { status: 200, reasons: [] });
     else if (path === "/readyz") {
       const reasons = node.reasonsAgainstReadiness();
       send(request, response, { status: reasons.length === 0 ? 200 : 503, reasons });
-    } else send(request, response, { status: 404, reasons: [`Not found. Available paths: ${watchPaths.join(", ")}.`] });
+    } else
+      send(request, response, { status: 404, reasons: [`Not found. Available paths: ${monitoringPaths.join(", ")}.`] });
   });
 }
 
-function send({ headers }: IncomingMessage, response: ServerResponse, { status, reasons }: Answer): void {
+function send({ headers }: IncomingMessage, response: ServerResponse, { status, reasons }: TestResponse): void {
   const isJson = headers.accept?.includes("json") === true;
   response.statusCode = status;
   response.setHeader("content-type", isJson ? "application/json" : "text/plain; charset=utf-8");
   response.end(isJson ? JSON.stringify({ ok: status === 200, reasons }) : `${reasons.join("\n") || "ok"}\n`);
 }
 
-function refusalOf({ headers }: IncomingMessage, { token, isSecured }: WatchAccess): Answer | undefined {
+function refusalOf({ headers }: IncomingMessage, { token, isSecured }: MonitoringAccess): TestResponse | undefined {
   if (token === undefined) {
     if (!isSecured) return undefined;
     return {

@@ -7,13 +7,13 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { startNode } from "samsa";
 
-async function ask(address: string, headers: Readonly<Record<string, string>> = {}) {
-  const asked = request(address, { headers, agent: false }).end();
-  const [answer] = await once(asked, "response");
+async function send(address: string, headers: Readonly<Record<string, string>> = {}) {
+  const requested = request(address, { headers, agent: false }).end();
+  const [response] = await once(requested, "response");
   return {
-    status: answer.statusCode as number,
-    type: String(answer.headers["content-type"]),
-    body: await text(answer),
+    status: response.statusCode as number,
+    type: String(response.headers["content-type"]),
+    body: await text(response),
   };
 }
 
@@ -21,15 +21,15 @@ test("the console port serves health and metrics without starting the console pr
   await using node = await startNode({ consolePort: 0, topics: { orders: 2 } });
   const address = node.consoleAddress ?? assert.fail("it has a page");
   assert.equal(node.metricsAddress, `${address}/metrics`);
-  const metrics = await ask(node.metricsAddress);
+  const metrics = await send(node.metricsAddress);
   assert.equal(metrics.status, 200);
   assert.match(metrics.type, /^text\/plain; version=0\.0\.4/);
   assert.match(metrics.body, /^kafka_log_log_logendoffset\{topic="orders",partition="1"\} 0$/m);
   assert.match(metrics.body, /^process_resident_memory_bytes \d+$/m);
-  assert.deepEqual(await ask(`${address}/healthz`), { status: 200, type: "text/plain; charset=utf-8", body: "ok\n" });
-  const ready = await ask(`${address}/readyz`, { accept: "application/json" });
+  assert.deepEqual(await send(`${address}/healthz`), { status: 200, type: "text/plain; charset=utf-8", body: "ok\n" });
+  const ready = await send(`${address}/readyz`, { accept: "application/json" });
   assert.deepEqual([ready.status, JSON.parse(ready.body)], [200, { ok: true, reasons: [] }]);
-  assert.equal((await ask(`${address}/healthz`, { host: "foreign.example" })).status, 403);
+  assert.equal((await send(`${address}/healthz`, { host: "foreign.example" })).status, 403);
 });
 
 test("a metrics request on a connection of the console process is redirected to the node", async () => {
@@ -49,8 +49,8 @@ test("the dedicated metrics port serves health and metrics, and nothing else", a
   await using node = await startNode({ metricsPort: 0 });
   assert.equal(node.consoleAddress, undefined);
   const address = node.metricsAddress ?? assert.fail("it has metrics");
-  assert.equal((await ask(address)).status, 200);
-  assert.equal((await ask(new URL("/", address).href)).status, 404);
+  assert.equal((await send(address)).status, 200);
+  assert.equal((await send(new URL("/", address).href)).status, 404);
 });
 
 test("on a node with authentication, metrics require the token and the liveness check does not", async () => {
@@ -58,10 +58,10 @@ test("on a node with authentication, metrics require the token and the liveness 
   const properties = { "samsa.metrics.token": "a-token" };
   await using node = await startNode({ metricsPort: 0, users, properties });
   const address = node.metricsAddress ?? assert.fail("it has metrics");
-  assert.equal((await ask(address)).status, 401);
-  assert.equal((await ask(address, { authorization: "Bearer another" })).status, 401);
-  assert.equal((await ask(address, { authorization: "Bearer a-token" })).status, 200);
-  for (const path of ["/healthz", "/readyz"]) assert.equal((await ask(new URL(path, address).href)).status, 200);
+  assert.equal((await send(address)).status, 401);
+  assert.equal((await send(address, { authorization: "Bearer another" })).status, 401);
+  assert.equal((await send(address, { authorization: "Bearer a-token" })).status, 200);
+  for (const path of ["/healthz", "/readyz"]) assert.equal((await send(new URL(path, address).href)).status, 200);
   await using without = await startNode({ metricsPort: 0, users });
-  assert.match((await ask(without.metricsAddress ?? "")).body, /samsa\.metrics\.token/);
+  assert.match((await send(without.metricsAddress ?? "")).body, /samsa\.metrics\.token/);
 });

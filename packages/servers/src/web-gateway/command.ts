@@ -6,7 +6,7 @@ import { listOf } from "@samsa/commands/properties";
 import { type Command, InvalidArgumentError } from "commander";
 import { addLogOptions, type LogOptions } from "../process/log-options.ts";
 import { webServer } from "./definition.ts";
-import { usualLimits } from "./limits.ts";
+import { defaultLimits } from "./limits.ts";
 
 export interface GatewayCommandOptions extends ClusterOptions, LogOptions {
   readonly port: number;
@@ -20,7 +20,7 @@ export interface GatewayCommandOptions extends ClusterOptions, LogOptions {
 }
 
 export function define(command: Command): void {
-  const { connectionsMax, messageBytesMax } = usualLimits;
+  const { connectionsMax, messageBytesMax } = defaultLimits;
   command
     .option("--port <number>", "the port for web pages", parseWholeNumber, webServer.defaultPort)
     .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")
@@ -36,13 +36,18 @@ export function define(command: Command): void {
       (path) => resolveFromCallerDirectory(path),
     )
     .option("--max-connections <number>", "the maximum number of open browser connections", atLeastOne, connectionsMax)
-    .option("--max-message-bytes <number>", "the maximum size of a browser client's message", atLeastOne, messageBytesMax)
+    .option(
+      "--max-message-bytes <number>",
+      "the maximum size of a browser client's message",
+      atLeastOne,
+      messageBytesMax,
+    )
     .option("--metrics <[host:]port>", "serve /metrics for Prometheus here; on 127.0.0.1 without a host");
   addLogOptions(command);
   addClusterOptions(command);
   command.action(async (options: GatewayCommandOptions) => {
-    const { runAlone } = await import("./run-alone.ts");
-    await runAlone(options);
+    const { runStandalone } = await import("./run-standalone.ts");
+    await runStandalone(options);
     // An open IPC channel to the parent process would keep this process alive.
     process.exit();
   });

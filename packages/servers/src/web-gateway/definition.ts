@@ -4,13 +4,13 @@ import { StartError } from "@samsa/commands/calling";
 import { listOf } from "@samsa/commands/properties";
 import { type AttachedServer, type Attachment, defineServer } from "../definition/define-server.ts";
 import { anyOrigin, readOrigins } from "../http-security/allowed-origins.ts";
-import { listenerForPages } from "../http-security/listener-for-people.ts";
+import { listenerForBrowsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { flagOf, numberOf } from "../settings/setting-values.ts";
-import type { FromGateway, ToGateway } from "./gateway-messages.ts";
+import type { MessageFromGateway, MessageToGateway } from "./gateway-messages.ts";
 import { gatewayMetrics } from "./gateway-metrics.ts";
-import type { Place } from "./known-brokers.ts";
-import { usualLimits } from "./limits.ts";
+import type { BrokerAddress } from "./known-brokers.ts";
+import { defaultLimits } from "./limits.ts";
 
 export interface WebSettings {
   /** From `readOrigins`; empty for the pages of this machine. */
@@ -51,12 +51,12 @@ export const webServer = defineServer<WebSettings>({
     },
     {
       key: connectionsKey,
-      defaultValue: usualLimits.connectionsMax,
+      defaultValue: defaultLimits.connectionsMax,
       description: "The maximum number of open browser connections.",
     },
     {
       key: messageBytesKey,
-      defaultValue: usualLimits.messageBytesMax,
+      defaultValue: defaultLimits.messageBytesMax,
       description: "The maximum size of a WebSocket message. The client sends messages of 64 KiB.",
     },
   ],
@@ -64,18 +64,18 @@ export const webServer = defineServer<WebSettings>({
   settings: (properties) => ({
     origins: readOrigins(listOf(properties.get(originsKey))),
     isBehindProxy: flagOf(properties, proxyKey),
-    connectionsMax: numberOf(properties, connectionsKey, { defaultValue: usualLimits.connectionsMax, lowest: 1 }),
-    messageBytesMax: numberOf(properties, messageBytesKey, { defaultValue: usualLimits.messageBytesMax, lowest: 1 }),
+    connectionsMax: numberOf(properties, connectionsKey, { defaultValue: defaultLimits.connectionsMax, lowest: 1 }),
+    messageBytesMax: numberOf(properties, messageBytesKey, { defaultValue: defaultLimits.messageBytesMax, lowest: 1 }),
   }),
   access(config, { host }, settings) {
-    const listener = listenerForPages(config, host);
+    const listener = listenerForBrowsers(config, host);
     if (listener === undefined)
       throw new StartError(
         "browser clients have no certificates, and without logins only those on this machine may use a node with ACLs. Add a listener with SASL",
       );
     const isHttps = listener.withCertificate !== undefined && !isLoopback(host) && !settings.isBehindProxy;
     const remedy = `The node has no certificate. ${proxyKey}=true is for a proxy that does TLS, samsa.web.host=127.0.0.1 restricts the port to this machine`;
-    checkAccess(settings, { host, isHttps, requiresLogin: listener.wantsLogin, remedy });
+    checkAccess(settings, { host, isHttps, requiresLogin: listener.requiresLogin, remedy });
     return { listener, isHttps };
   },
   attach,
@@ -105,9 +105,9 @@ export function checkAccess(
 function attach({ node, access, send }: AttachedServer<WebSettings>): Attachment {
   let metrics: string | undefined;
   return {
-    receive(message: FromGateway) {
-      if (message.kind === "gateway figures") metrics = gatewayMetrics(message.figures);
-      else send({ kind: "brokers", places: brokersAt(node, access().listener?.name) } satisfies ToGateway);
+    receive(message: MessageFromGateway) {
+      if (message.kind === "gateway stats") metrics = gatewayMetrics(message.stats);
+      else send({ kind: "brokers", addresses: brokersAt(node, access().listener?.name) } satisfies MessageToGateway);
     },
     ended() {
       metrics = undefined;
@@ -117,8 +117,8 @@ function attach({ node, access, send }: AttachedServer<WebSettings>): Attachment
 }
 
 /** The addresses of the running brokers for the clients of this listener. */
-function brokersAt(node: Node, listener: string | undefined): ReadonlyMap<number, Place> {
-  const addresses = new Map<number, Place>();
+function brokersAt(node: Node, listener: string | undefined): ReadonlyMap<number, BrokerAddress> {
+  const addresses = new Map<number, BrokerAddress>();
   for (const { id, endPoints } of node.inspect()?.image.cluster.aliveBrokers() ?? []) {
     const address = endPoints.find(({ name }) => name === listener);
     if (address !== undefined) addresses.set(id, { host: address.host, port: address.port });

@@ -1,12 +1,12 @@
 /** The messages between a node and the gateway beside it. */
-import type { Place } from "./known-brokers.ts";
-import type { GatewayFigures } from "./web-gateway.ts";
+import type { BrokerAddress } from "./known-brokers.ts";
+import type { GatewayStats } from "./web-gateway.ts";
 
-export interface ToGateway {
+export interface MessageToGateway {
   readonly kind: "brokers";
-  readonly places: ReadonlyMap<number, Place>;
+  readonly addresses: ReadonlyMap<number, BrokerAddress>;
 }
 
-export type FromGateway =
+export type MessageFromGateway =
   /** Requests the running brokers. */
-  { readonly kind: "brokers" } | { readonly kind: "gateway figures"; readonly figures: GatewayFigures };
+  { readonly kind: "brokers" } | { readonly kind: "gateway stats"; readonly stats: GatewayStats };

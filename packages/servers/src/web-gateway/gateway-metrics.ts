@@ -1,8 +1,8 @@
 /** The gateway's metrics in Prometheus' text format. */
 import type { ProcessMetrics } from "@samsa/broker";
-import type { GatewayFigures } from "./web-gateway.ts";
+import type { GatewayStats } from "./web-gateway.ts";
 
-export function gatewayMetrics({ connections, connectionsTotal, refused }: GatewayFigures): string {
+export function gatewayMetrics({ connections, connectionsTotal, refused }: GatewayStats): string {
   return [
     ...family("samsa_web_connections", "gauge", "Open connections of web pages", connections),
     ...family("samsa_web_connections_total", "counter", "Connections of web pages", connectionsTotal),

@@ -5,13 +5,13 @@
  */
 import type { Clock } from "@samsa/env";
 
-export interface Place {
+export interface BrokerAddress {
   readonly host: string;
   readonly port: number;
 }
 
 /** The addresses of the running brokers by id. */
-export type FindBrokers = () => Promise<ReadonlyMap<number, Place>>;
+export type FindBrokers = () => Promise<ReadonlyMap<number, BrokerAddress>>;
 
 const pauseMs = 1000;
 /** Brokers rarely move, and one that cannot be reached is looked up again at once. */
@@ -20,9 +20,9 @@ const ageMsMax = 60_000;
 export class KnownBrokers {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #find: FindBrokers;
-  #places: ReadonlyMap<number, Place> = new Map();
-  #askedMs = Number.NEGATIVE_INFINITY;
-  #asking: Promise<void> | undefined;
+  #addresses: ReadonlyMap<number, BrokerAddress> = new Map();
+  #refreshedMs = Number.NEGATIVE_INFINITY;
+  #pending: Promise<void> | undefined;
   #isOutdated = false;
   #turn = 0;
 
@@ -32,19 +32,19 @@ export class KnownBrokers {
   }
 
   get ids(): readonly number[] {
-    return [...this.#places.keys()].sort((a, b) => a - b);
+    return [...this.#addresses.keys()].sort((a, b) => a - b);
   }
 
   /** Returns the broker's address; without an id those of all brokers, each time another one first. */
-  async placesOf(id: number | undefined): Promise<readonly Place[]> {
-    const isKnown = id === undefined ? this.#places.size > 0 : this.#places.has(id);
-    const ageMs = this.#clock.monotonicMs() - this.#askedMs;
-    if (ageMs >= ageMsMax || ((!isKnown || this.#isOutdated) && ageMs >= pauseMs)) this.#ask();
-    if (!isKnown) await this.#asking;
-    if (id !== undefined) return [this.#places.get(id)].filter((place) => place !== undefined);
-    const places = [...this.#places.values()];
-    const first = places.length === 0 ? 0 : this.#turn++ % places.length;
-    return [...places.slice(first), ...places.slice(0, first)];
+  async addressesOf(id: number | undefined): Promise<readonly BrokerAddress[]> {
+    const isKnown = id === undefined ? this.#addresses.size > 0 : this.#addresses.has(id);
+    const ageMs = this.#clock.monotonicMs() - this.#refreshedMs;
+    if (ageMs >= ageMsMax || ((!isKnown || this.#isOutdated) && ageMs >= pauseMs)) this.#refresh();
+    if (!isKnown) await this.#pending;
+    if (id !== undefined) return [this.#addresses.get(id)].filter((address) => address !== undefined);
+    const addresses = [...this.#addresses.values()];
+    const first = addresses.length === 0 ? 0 : this.#turn++ % addresses.length;
+    return [...addresses.slice(first), ...addresses.slice(0, first)];
   }
 
   /** A broker could not be reached, so it may have moved. */
@@ -52,17 +52,17 @@ export class KnownBrokers {
     this.#isOutdated = true;
   }
 
-  #ask(): void {
-    this.#askedMs = this.#clock.monotonicMs();
-    this.#asking ??= this.#find()
-      .then((places) => {
-        this.#places = places;
+  #refresh(): void {
+    this.#refreshedMs = this.#clock.monotonicMs();
+    this.#pending ??= this.#find()
+      .then((addresses) => {
+        this.#addresses = addresses;
         this.#isOutdated = false;
       })
       // The known addresses may still be right.
       .catch(() => {})
       .finally(() => {
-        this.#asking = undefined;
+        this.#pending = undefined;
       });
   }
 }

@@ -6,7 +6,7 @@ export interface GatewayLimits {
   /** The size of one message from a page, which is kept in memory until it is complete. */
   readonly messageBytesMax: number;
   /** Above this, nothing more is read from the broker until the page has read what is waiting for it. */
-  readonly unreadByPageBytesMax: number;
+  readonly unreadByClientBytesMax: number;
   /** Above this, nothing more is read from the page until the broker has read what is waiting for it. */
   readonly unreadByBrokerBytesMax: number;
   /** The time for connecting to a broker. */
@@ -18,10 +18,10 @@ export interface GatewayLimits {
   readonly silentMsMax: number;
 }
 
-export const usualLimits: GatewayLimits = {
+export const defaultLimits: GatewayLimits = {
   connectionsMax: 10_000,
   messageBytesMax: 2 * 1024 * 1024,
-  unreadByPageBytesMax: 256 * 1024,
+  unreadByClientBytesMax: 256 * 1024,
   unreadByBrokerBytesMax: 256 * 1024,
   connectMsMax: 10_000,
   silentMsMax: 30_000,

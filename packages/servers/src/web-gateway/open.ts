@@ -3,8 +3,8 @@ import type { TlsOptions, World } from "@samsa/env";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import type { NodeChannel, OpenServer, ServerContext } from "../server-setup/setup.ts";
 import type { WebSettings } from "./definition.ts";
-import type { FromGateway, ToGateway } from "./gateway-messages.ts";
-import { type FindBrokers, KnownBrokers, type Place } from "./known-brokers.ts";
+import type { MessageFromGateway, MessageToGateway } from "./gateway-messages.ts";
+import { type BrokerAddress, type FindBrokers, KnownBrokers } from "./known-brokers.ts";
 import { WebGateway } from "./web-gateway.ts";
 
 export interface GatewayBrokers {
@@ -34,7 +34,7 @@ export function openGateway(
     ...{ world, tls, certificate, origins, isBehindProxy, voucher },
     brokers: new KnownBrokers(world.clock, findBrokers),
     hosts: hosts.length === 0 ? undefined : hosts,
-    wantsLogin: requiresLogin,
+    requiresLogin: requiresLogin,
     limits: { connectionsMax, messageBytesMax },
   });
   return {
@@ -50,14 +50,14 @@ export function openGateway(
 }
 
 function brokersOfNode(node: NodeChannel): FindBrokers {
-  let response = Promise.withResolvers<ReadonlyMap<number, Place>>();
-  node.onMessage((message: ToGateway) => {
+  let response = Promise.withResolvers<ReadonlyMap<number, BrokerAddress>>();
+  node.onMessage((message: MessageToGateway) => {
     if (message.kind !== "brokers") return;
-    response.resolve(message.places);
+    response.resolve(message.addresses);
     response = Promise.withResolvers();
   });
   return () => {
-    node.send({ kind: "brokers" } satisfies FromGateway);
+    node.send({ kind: "brokers" } satisfies MessageFromGateway);
     return response.promise;
   };
 }
@@ -77,9 +77,9 @@ function clientTls(certificate: ServerCertificate): () => TlsOptions {
 function report({ clock }: World, node: NodeChannel, gateway: WebGateway): void {
   let sent = "";
   const check = (): void => {
-    const { figures } = gateway;
-    const text = JSON.stringify(figures);
-    if (text !== sent) node.send({ kind: "gateway figures", figures } satisfies FromGateway);
+    const { stats } = gateway;
+    const text = JSON.stringify(stats);
+    if (text !== sent) node.send({ kind: "gateway stats", stats } satisfies MessageFromGateway);
     sent = text;
     clock.setTimer(reportMs, check, { background: true });
   };

@@ -7,7 +7,7 @@ import type { Server } from "node:http";
 import type { Socket } from "node:net";
 
 /** `server`: an HTTPS server. */
-export function paceHandshakes(server: Server): void {
+export function throttleHandshakes(server: Server): void {
   const listeners = server.listeners("connection");
   server.removeAllListeners("connection");
   const waiting: Socket[] = [];

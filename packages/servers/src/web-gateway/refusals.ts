@@ -42,7 +42,8 @@ export class Refusals {
   #endRound(): void {
     const { logger } = this.#world;
     for (const [line, repeated] of this.#repeated) if (repeated > 0) logger.warn(line, { repeated });
-    if (this.#unwritten > 0) logger.warn("More browser clients were refused for other reasons", { refused: this.#unwritten });
+    if (this.#unwritten > 0)
+      logger.warn("More browser clients were refused for other reasons", { refused: this.#unwritten });
     this.#repeated.clear();
     this.#unwritten = 0;
   }

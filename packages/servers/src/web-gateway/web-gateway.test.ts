@@ -9,7 +9,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
 import { WebSocket as OtherWebSocket } from "ws";
 import { type FindBrokers, KnownBrokers } from "./known-brokers.ts";
-import { usualLimits } from "./limits.ts";
+import { defaultLimits } from "./limits.ts";
 import { type GatewayOptions, WebGateway } from "./web-gateway.ts";
 
 interface OpenGateway {
@@ -27,7 +27,14 @@ async function openGateway(
   const real = createRealWorld({ logger: { ...silentLogger, warn: (line) => void lines.push(line) } });
   const world = { ...real, network: network ?? real.network, clock: clock ?? real.clock };
   const brokers = new KnownBrokers(world.clock, findBrokers);
-  const gateway = new WebGateway({ world, brokers, origins: [], wantsLogin: false, isBehindProxy: false, ...options });
+  const gateway = new WebGateway({
+    world,
+    brokers,
+    origins: [],
+    requiresLogin: false,
+    isBehindProxy: false,
+    ...options,
+  });
   const port = await gateway.listen({ host: "127.0.0.1", port: 0 });
   context.after(() => gateway.close());
   return { gateway, url: `ws://127.0.0.1:${port}`, lines };
@@ -51,16 +58,16 @@ async function playedBroker(context: TestContext) {
   return { next, findBrokers: async () => new Map([[1, { host: "127.0.0.1", port }]]) };
 }
 
-async function pageAt(url: string, headers: Readonly<Record<string, string>> = {}): Promise<OtherWebSocket> {
-  const page = new OtherWebSocket(url, { headers });
-  await once(page, "open");
-  return page;
+async function browserAt(url: string, headers: Readonly<Record<string, string>> = {}): Promise<OtherWebSocket> {
+  const browser = new OtherWebSocket(url, { headers });
+  await once(browser, "open");
+  return browser;
 }
 
 /** The HTTP status with which the gateway refuses a page. */
 async function refusalOf(url: string, headers: Readonly<Record<string, string>> = {}): Promise<number> {
-  const page = new OtherWebSocket(url, { headers });
-  const [, response] = await once(page, "unexpected-response");
+  const browser = new OtherWebSocket(url, { headers });
+  const [, response] = await once(browser, "unexpected-response");
   response.resume();
   return response.statusCode;
 }
@@ -78,52 +85,55 @@ test("a browser client produces and consumes records", async (context) => {
     assert.equal(value?.length, 300_000);
     break;
   }
-  assert(gateway.figures.connections > 0);
+  assert(gateway.stats.connections > 0);
 });
 
 test("only local origins may connect, unless others are configured", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers);
   for (const origin of ["http://localhost:5173", "http://127.0.0.1", "https://app.localhost"])
-    (await pageAt(`${url}/kafka`, { origin })).terminate();
+    (await browserAt(`${url}/kafka`, { origin })).terminate();
   for (const origin of ["https://shop.example", "http://localhost.shop.example", "null", "http://127.0.0.1.example"])
     assert.equal(await refusalOf(`${url}/kafka`, { origin }), 403, origin);
   assert.match(lines[0] ?? "", /"https:\/\/shop\.example" was refused: samsa\.web\.origins/);
-  assert.equal(gateway.figures.refused.origin, 4);
+  assert.equal(gateway.stats.refused.origin, 4);
 });
 
 test("repeated rejections with the same cause are logged once", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers);
   await Promise.all(Array.from({ length: 50 }, () => refusalOf(`${url}/kafka`, { origin: "https://a.example" })));
-  assert.equal(gateway.figures.refused.origin, 50);
+  assert.equal(gateway.stats.refused.origin, 50);
   assert.equal(lines.length, 1);
 });
 
 test("a browser client can reach only the cluster's brokers, by broker id", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines } = await openGateway(context, findBrokers);
-  (await pageAt(`${url}/kafka/1`)).terminate();
+  (await browserAt(`${url}/kafka/1`)).terminate();
   for (const path of ["/kafka/2", "/kafka/127.0.0.1:22", "/", "/kafka/1/2", "/kafka/99999999999"])
     assert.equal(await refusalOf(url + path), 404, path);
-  assert.equal(lines[0], "A page asked for broker 2, which is not among the running brokers of the cluster: 1");
+  assert.equal(
+    lines[0],
+    "A browser client requested broker 2, which is not among the running brokers of the cluster: 1",
+  );
 });
 
 test("an invalid frame closes only its own connection", async (context) => {
   const broker = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, broker.findBrokers, { limits: { messageBytesMax: 1000 } });
-  const good = await pageAt(`${url}/kafka`);
+  const good = await browserAt(`${url}/kafka`);
   const behindGood = await broker.next();
-  const bad = await pageAt(`${url}/kafka`);
+  const bad = await browserAt(`${url}/kafka`);
   // A reserved bit is set.
   (bad as unknown as { _socket: Socket })._socket.write(Buffer.from([0xf2, 0x80, 0, 0, 0, 0]));
   await once(bad, "close");
-  const large = await pageAt(`${url}/kafka`);
+  const large = await browserAt(`${url}/kafka`);
   large.send(Buffer.alloc(1001));
   const [code] = await once(large, "close");
   assert.equal(code, 1009);
   for (const _ of [bad, large]) await broker.next();
-  const text = await pageAt(`${url}/kafka`);
+  const text = await browserAt(`${url}/kafka`);
   const behindText = await broker.next();
   text.send("text");
   text.send(Buffer.from("more"));
@@ -132,31 +142,31 @@ test("an invalid frame closes only its own connection", async (context) => {
   assert.equal(behindText.bytesRead, 0);
   good.send(Buffer.from("still here"));
   assert.equal(String((await once(behindGood, "data"))[0]), "still here");
-  assert.equal(gateway.figures.refused.message, 3);
+  assert.equal(gateway.stats.refused.message, 3);
   assert.match(lines.join("\n"), /more than 1000 bytes: samsa\.web\.max\.message\.bytes/);
 });
 
 test("connections above the limit are rejected", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers, { limits: { connectionsMax: 2 } });
-  const pages = [await pageAt(`${url}/kafka`), await pageAt(`${url}/kafka`)];
+  const browsers = [await browserAt(`${url}/kafka`), await browserAt(`${url}/kafka`)];
   assert.equal(await refusalOf(`${url}/kafka`), 503);
   assert.match(lines[0] ?? "", /samsa\.web\.max\.connections/);
-  pages[0]?.close();
-  await once(pages[0] ?? assert.fail(), "close");
-  while (gateway.figures.connections > 1) await new Promise(setImmediate);
-  (await pageAt(`${url}/kafka`)).terminate();
+  browsers[0]?.close();
+  await once(browsers[0] ?? assert.fail(), "close");
+  while (gateway.stats.connections > 1) await new Promise(setImmediate);
+  (await browserAt(`${url}/kafka`)).terminate();
 });
 
 test("a browser client that does not read delays no other client, and its buffer is bounded", async (context) => {
   const broker = await playedBroker(context);
   const { url } = await openGateway(context, broker.findBrokers);
-  const slow = await pageAt(`${url}/kafka`);
+  const slow = await browserAt(`${url}/kafka`);
   const behindSlow = await broker.next();
   slow.pause();
   const bytes = 40 * 1024 * 1024;
   behindSlow.end(Buffer.alloc(bytes));
-  const quick = await pageAt(`${url}/kafka`);
+  const quick = await browserAt(`${url}/kafka`);
   const behindQuick = await broker.next();
   // In this many turns the gateway could read everything.
   for (let turn = 0; turn < 300; turn++) {
@@ -178,12 +188,12 @@ test("an unresponsive browser client is disconnected", async (context) => {
   const { clock } = createRealWorld({ logger: silentLogger });
   const looks: (() => void)[] = [];
   const setTimer: Clock["setTimer"] = (delayMs, callback, options) => {
-    if (delayMs !== usualLimits.silentMsMax) return clock.setTimer(delayMs, callback, options);
+    if (delayMs !== defaultLimits.silentMsMax) return clock.setTimer(delayMs, callback, options);
     looks.push(callback);
     return { cancel() {} };
   };
   const { url } = await openGateway(context, broker.findBrokers, { clock: { ...clock, setTimer } });
-  const awake = await pageAt(`${url}/kafka`);
+  const awake = await browserAt(`${url}/kafka`);
   const behindAwake = await broker.next();
   const asleep = new OtherWebSocket(`${url}/kafka`, { autoPong: false });
   await once(asleep, "open");
@@ -211,7 +221,7 @@ test("browser clients get an error response while no broker is reachable", async
     network: refused,
   });
   assert.equal(await refusalOf(`${url}/kafka/1`), 502);
-  assert.equal(lines[0], "Pages cannot reach a broker: broker-1:9092: connect ECONNREFUSED");
+  assert.equal(lines[0], "Browser clients cannot reach a broker: broker-1:9092: connect ECONNREFUSED");
   const silent = await openGateway(context, async () => Promise.reject(new Error("no answer")));
   assert.equal(await refusalOf(`${silent.url}/kafka/1`), 502);
 });

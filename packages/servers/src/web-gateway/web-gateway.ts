@@ -6,18 +6,18 @@ import { createServer, type IncomingMessage, type RequestListener, type Server, 
 import { type AddressInfo, isIP, type Socket } from "node:net";
 import { forwardedFor, noUser, type Voucher } from "@samsa/client/connections";
 import { foreignHost } from "@samsa/console/foreign-host";
-import { type Network, type TlsOptions, type World, messageOf } from "@samsa/env";
+import { messageOf, type Network, type TlsOptions, type World } from "@samsa/env";
 import { WebSocketServer } from "ws";
 import { allowsOrigin } from "../http-security/allowed-origins.ts";
 import { httpsServer } from "../http-security/https-server.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
-import { BrokerEnd } from "./broker-end.ts";
-import { Introduction } from "./introduction.ts";
+import { BrokerConnection } from "./broker-connection.ts";
+import { ClientAddressInjector } from "./client-address.ts";
+import { IdleClients } from "./idle-clients.ts";
 import type { KnownBrokers } from "./known-brokers.ts";
-import { type GatewayLimits, usualLimits } from "./limits.ts";
-import { paceHandshakes } from "./paced-handshakes.ts";
+import { defaultLimits, type GatewayLimits } from "./limits.ts";
+import { throttleHandshakes } from "./paced-handshakes.ts";
 import { type RefusalReason, Refusals } from "./refusals.ts";
-import { SilentPages } from "./silent-pages.ts";
 
 /** A request with one of these headers has passed a proxy. */
 const proxyHeaders = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via"];
@@ -33,7 +33,7 @@ export interface GatewayOptions {
   readonly origins: readonly string[];
   /** Further host names; undefined for all. The origin check alone prevents DNS rebinding. */
   readonly hosts?: readonly string[] | undefined;
-  readonly wantsLogin: boolean;
+  readonly requiresLogin: boolean;
   /** A proxy in front reports the addresses of pages. Without logins, pages are only served behind one if this is set. */
   readonly isBehindProxy: boolean;
   /** Lets the brokers trust the addresses of pages; undefined if the gateway has no node. */
@@ -42,7 +42,7 @@ export interface GatewayOptions {
 }
 
 /** What was refused, and how often since the start, with the number of open connections. */
-export interface GatewayFigures {
+export interface GatewayStats {
   readonly connections: number;
   readonly connectionsTotal: number;
   readonly refused: Readonly<Record<RefusalReason, number>>;
@@ -69,7 +69,7 @@ export class WebGateway implements AsyncDisposable {
   readonly #options: GatewayOptions;
   readonly #limits: GatewayLimits;
   readonly #refusals: Refusals;
-  readonly #pages: SilentPages;
+  readonly #clients: IdleClients;
   readonly #sockets: WebSocketServer;
   readonly #server: Server;
   /** Includes those that are still connecting to a broker. */
@@ -79,9 +79,9 @@ export class WebGateway implements AsyncDisposable {
   constructor(options: GatewayOptions) {
     const { world, certificate } = options;
     this.#options = options;
-    this.#limits = { ...usualLimits, ...options.limits };
+    this.#limits = { ...defaultLimits, ...options.limits };
     this.#refusals = new Refusals(world);
-    this.#pages = new SilentPages(world.clock, this.#limits.silentMsMax);
+    this.#clients = new IdleClients(world.clock, this.#limits.silentMsMax);
     const sockets = {
       noServer: true,
       clientTracking: false,
@@ -92,14 +92,15 @@ export class WebGateway implements AsyncDisposable {
       closeTimeout: closeMsMax,
     };
     this.#sockets = new WebSocketServer(sockets);
-    this.#server = certificate === undefined ? createServer(answer) : httpsServer(certificate, answer);
-    if (certificate !== undefined) paceHandshakes(this.#server);
+    this.#server = certificate === undefined ? createServer(response) : httpsServer(certificate, response);
+    if (certificate !== undefined) throttleHandshakes(this.#server);
     this.#server.headersTimeout = headersMsMax;
     this.#server.maxConnections = this.#limits.connectionsMax + otherConnectionsMax;
     this.#server.on("drop", () => this.#refusals.add("limit", this.#fullness));
     // After the start errors concern single connections, mostly because there are too many open files.
     this.#server.on("error", (error) => {
-      if (this.#server.listening) this.#refusals.add("limit", `A browser client could not be accepted: ${error.message}`);
+      if (this.#server.listening)
+        this.#refusals.add("limit", `A browser client could not be accepted: ${error.message}`);
     });
     this.#server.on("upgrade", (request, socket, head) => void this.#take(request, socket as Socket, head));
   }
@@ -115,7 +116,7 @@ export class WebGateway implements AsyncDisposable {
     });
   }
 
-  get figures(): GatewayFigures {
+  get stats(): GatewayStats {
     return {
       connections: this.#connections,
       connectionsTotal: this.#connectionsTotal,
@@ -127,7 +128,7 @@ export class WebGateway implements AsyncDisposable {
   async close(): Promise<void> {
     this.#sockets.close();
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const page of this.#pages.all) page.close(goingAway);
+    for (const browser of this.#clients.all) browser.close(goingAway);
     this.#server.closeIdleConnections();
     const timer = this.#options.world.clock.setTimer(closeMsMax, () => this.#server.closeAllConnections());
     await closed;
@@ -150,19 +151,19 @@ export class WebGateway implements AsyncDisposable {
     if ("reason" in broker) return this.#refuse(socket, broker);
     const introduction = this.#introductionOf(request);
     let isJoined = false;
-    this.#sockets.handleUpgrade(request, socket, head, (page) => {
+    this.#sockets.handleUpgrade(request, socket, head, (browser) => {
       isJoined = true;
       socket.off("error", fail);
-      const refused = (reason: Error): void => this.#refusals.add("message", this.#mistake(reason));
-      page.on("error", refused);
-      this.#pages.watch(page, socket);
-      broker.join(page, { introduction, refused });
+      const refused = (reason: Error): void => this.#refusals.add("message", this.#errorMessage(reason));
+      browser.on("error", refused);
+      this.#clients.watch(browser, socket);
+      broker.join(browser, { introduction, refused });
     });
     if (!isJoined) broker.destroy();
   }
 
   #refusalOf({ url = "", headers }: IncomingMessage): Refusal | undefined {
-    const { origins, hosts, wantsLogin, isBehindProxy } = this.#options;
+    const { origins, hosts, requiresLogin, isBehindProxy } = this.#options;
     const { origin } = headers;
     if (!pathForm.test(url)) {
       const line = `A browser client requested ${shown(url)}, but the valid paths are /kafka and /kafka/ID`;
@@ -177,7 +178,7 @@ export class WebGateway implements AsyncDisposable {
       const line = `A browser client from ${shown(origin)} was refused: samsa.web.origins (--origins) does not name it`;
       return { status: 403, reason: "origin", line };
     }
-    const isServed = wantsLogin || isBehindProxy;
+    const isServed = requiresLogin || isBehindProxy;
     if (!isServed && proxyHeaders.some((name) => headers[name] !== undefined)) {
       const line =
         "A browser client from another machine was refused, because the cluster requires no login: samsa.web.behind.proxy=true (samsa gateway --behind-proxy) lets a proxy forward clients";
@@ -187,25 +188,25 @@ export class WebGateway implements AsyncDisposable {
     return { status: 503, reason: "limit", line: this.#fullness };
   }
 
-  #introductionOf({ headers, socket }: IncomingMessage): Introduction | undefined {
+  #introductionOf({ headers, socket }: IncomingMessage): ClientAddressInjector | undefined {
     const { voucher, isBehindProxy } = this.#options;
     if (voucher === undefined) return undefined;
     const reported = isBehindProxy ? String(headers["x-forwarded-for"] ?? "").split(",") : [];
     const [address = ""] = [reported.at(-1)?.trim(), socket.remoteAddress].filter((each = "") => isIP(each) !== 0);
-    return new Introduction(forwardedFor(voucher, { username: noUser, address }));
+    return new ClientAddressInjector(forwardedFor(voucher, { username: noUser, address }));
   }
 
-  async #connect(id: number | undefined): Promise<BrokerEnd | Refusal> {
+  async #connect(id: number | undefined): Promise<BrokerConnection | Refusal> {
     const { world, brokers, tls } = this.#options;
     let failure = "the cluster does not respond";
-    const places = await brokers.placesOf(id);
-    if (places.length === 0 && brokers.ids.length > 0) {
+    const addresses = await brokers.addressesOf(id);
+    if (addresses.length === 0 && brokers.ids.length > 0) {
       const line = `A browser client requested broker ${id}, which is not among the running brokers of the cluster: ${brokers.ids.join(", ")}`;
       return { status: 404, reason: "address", line };
     }
-    for (const { host, port } of places) {
+    for (const { host, port } of addresses) {
       try {
-        return await BrokerEnd.open(world, { host, port, tls: tls?.() }, this.#limits);
+        return await BrokerConnection.open(world, { host, port, tls: tls?.() }, this.#limits);
       } catch (error) {
         failure = `${host}:${port}: ${messageOf(error)}`;
         brokers.doubt();
@@ -228,7 +229,7 @@ export class WebGateway implements AsyncDisposable {
     return `Browser clients are refused, because ${connectionsMax} connections are open: samsa.web.max.connections (samsa gateway --max-connections) allows more`;
   }
 
-  #mistake(error: Error): string {
+  #errorMessage(error: Error): string {
     const isLarge = "code" in error && error.code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH";
     return isLarge
       ? `A browser client was disconnected, because it sent a message of more than ${this.#limits.messageBytesMax} bytes: samsa.web.max.message.bytes (samsa gateway --max-message-bytes) allows larger ones`
@@ -248,7 +249,7 @@ function shown(text = ""): string {
   return JSON.stringify(text.slice(0, shownMax));
 }
 
-const answer: RequestListener = ({ url = "" }, response) => {
+const response: RequestListener = ({ url = "" }, response) => {
   const isHealth = url === "/healthz";
   const text = isHealth ? "ok" : "This port is for the WebSockets of web pages that use the Kafka client, at /kafka.";
   response.writeHead(isHealth ? 200 : 426, {

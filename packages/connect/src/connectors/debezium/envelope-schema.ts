@@ -1,7 +1,7 @@
 /** The schema of Debezium's envelope: the row before and after a change, and where it comes from. */
 import type { Schema, SchemaField } from "../../connector/index.ts";
 
-export const field = (name: string, type: Schema["type"], optional: boolean): SchemaField => ({
+export const schemaField = (name: string, type: Schema["type"], optional: boolean): SchemaField => ({
   type,
   optional,
   field: name,
@@ -19,10 +19,10 @@ export const snapshotMarks = [
 
 /** The first fields of `source` in all connectors. */
 const commonSourceFields: readonly SchemaField[] = [
-  field("version", "string", false),
-  field("connector", "string", false),
-  field("name", "string", false),
-  field("ts_ms", "int64", false),
+  schemaField("version", "string", false),
+  schemaField("connector", "string", false),
+  schemaField("name", "string", false),
+  schemaField("ts_ms", "int64", false),
   {
     type: "string",
     optional: true,
@@ -32,18 +32,18 @@ const commonSourceFields: readonly SchemaField[] = [
     default: "false",
     field: "snapshot",
   },
-  field("db", "string", false),
-  field("sequence", "string", true),
-  field("ts_us", "int64", true),
-  field("ts_ns", "int64", true),
+  schemaField("db", "string", false),
+  schemaField("sequence", "string", true),
+  schemaField("ts_us", "int64", true),
+  schemaField("ts_ns", "int64", true),
 ];
 
 const transactionField: SchemaField = {
   type: "struct",
   fields: [
-    field("id", "string", false),
-    field("total_order", "int64", false),
-    field("data_collection_order", "int64", false),
+    schemaField("id", "string", false),
+    schemaField("total_order", "int64", false),
+    schemaField("data_collection_order", "int64", false),
   ],
   optional: true,
   name: "event.block",
@@ -53,7 +53,7 @@ const transactionField: SchemaField = {
 
 /** `namesTypes`: whether `source.columns` lists the SQL types. */
 export function sourceField(connector: string, own: readonly SchemaField[], namesTypes: boolean): SchemaField {
-  const types = namesTypes ? [field("columns", "string", true)] : [];
+  const types = namesTypes ? [schemaField("columns", "string", true)] : [];
   return {
     type: "struct",
     fields: [...commonSourceFields, ...own, ...types],
@@ -90,10 +90,10 @@ export function envelopeSchema(topic: string, columns: readonly SchemaField[], s
       row("after"),
       source,
       transactionField,
-      field("op", "string", false),
-      field("ts_ms", "int64", true),
-      field("ts_us", "int64", true),
-      field("ts_ns", "int64", true),
+      schemaField("op", "string", false),
+      schemaField("ts_ms", "int64", true),
+      schemaField("ts_us", "int64", true),
+      schemaField("ts_ns", "int64", true),
     ],
     optional: false,
     name: `${topic}.Envelope`,

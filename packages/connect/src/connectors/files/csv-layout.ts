@@ -4,7 +4,7 @@
  */
 import { parse } from "csv-parse/sync";
 import { rowEnds } from "./record-ends.ts";
-import { withoutMark } from "./text-encoding.ts";
+import { withoutByteOrderMark } from "./text-encoding.ts";
 
 export interface CsvLayout {
   readonly delimiter: string;
@@ -17,8 +17,8 @@ const delimiters = [",", ";", "\t", "|"] as const;
 const rowsSeen = 10;
 
 /** Each row as a list of cells. Rows without any text are left out. Throws if text follows quotes within a cell. */
-export function rowsIn(text: string, delimiter: string): string[][] {
-  const rows = parse(withoutMark(text), {
+export function parseCsvRows(text: string, delimiter: string): string[][] {
+  const rows = parse(withoutByteOrderMark(text), {
     delimiter,
     record_delimiter: ["\r\n", "\n", "\r"],
     relax_column_count: true,
@@ -31,14 +31,14 @@ export function rowsIn(text: string, delimiter: string): string[][] {
 /** Empty if the row is blank, or not written with this delimiter. */
 function cellsIn(row: string, delimiter: string): string[] {
   try {
-    return rowsIn(row, delimiter)[0] ?? [];
+    return parseCsvRows(row, delimiter)[0] ?? [];
   } catch {
     return [];
   }
 }
 
 /** `head`: the beginning of the file. Returns undefined if its header is not complete yet. */
-export function layoutOf(
+export function csvLayoutOf(
   head: string,
   {
     isWhole,
@@ -89,9 +89,9 @@ function columnNames(cells: readonly string[]): string[] {
   const last = cells.findLastIndex((cell) => cell !== "");
   const named = last < 0 ? cells : cells.slice(0, last + 1);
   for (const [index, cell] of named.entries()) {
-    const wanted = cell === "" ? `column_${index + 1}` : cell;
-    let name = wanted;
-    for (let number = 2; names.has(name); number++) name = `${wanted}_${number}`;
+    const requested = cell === "" ? `column_${index + 1}` : cell;
+    let name = requested;
+    for (let number = 2; names.has(name); number++) name = `${requested}_${number}`;
     names.add(name);
   }
   return [...names];

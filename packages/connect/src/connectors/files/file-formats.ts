@@ -10,12 +10,12 @@ export function formatOf(setting: string, path: string): FileFormat {
   return /\.(?:json|jsonl|ndjson)$/i.test(path) ? "json" : "lines";
 }
 
-export function delimiterIn(setting: string): string | undefined {
+export function parseDelimiter(setting: string): string | undefined {
   if (setting === "auto") return undefined;
   return setting === "tab" || setting === String.raw`\t` ? "\t" : setting;
 }
 
-export function wrongDelimiter(setting: string): string | undefined {
+export function delimiterError(setting: string): string | undefined {
   const isValid = setting === "auto" || setting === "tab" || setting === String.raw`\t` || setting.length === 1;
   return isValid ? undefined : `${setting} is not one character, nor auto or tab.`;
 }

@@ -6,10 +6,10 @@ import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { textBytesOf } from "../../converters/value-text.ts";
-import { type CsvLayout, layoutOf } from "./csv-layout.ts";
-import { delimiterIn, type FileFormat, fileFormats, formatOf, wrongDelimiter } from "./file-formats.ts";
+import { type CsvLayout, csvLayoutOf } from "./csv-layout.ts";
+import { delimiterError, type FileFormat, fileFormats, formatOf, parseDelimiter } from "./file-formats.ts";
 import { chunkBytes } from "./followed-file.ts";
-import { originalCell, safeCell } from "./safe-cell.ts";
+import { escapeCsvFormula, unescapeCsvFormula } from "./safe-cell.ts";
 import { decodeText, encodingOf, invalidText } from "./text-encoding.ts";
 
 /** A CSV file that begins with the same bytes as before has the same header. */
@@ -20,7 +20,7 @@ export const fileSink: SinkConnector = fileSinkFor("auto");
 /** Kafka's FileStreamSink, which knows only lines. */
 export const fileStreamSink: SinkConnector = fileSinkFor("lines");
 
-function fileSinkFor(usualFormat: "auto" | FileFormat): SinkConnector {
+function fileSinkFor(defaultFormat: "auto" | FileFormat): SinkConnector {
   return sink({
     version: "1",
     doc: "Writes topics to a file.",
@@ -28,7 +28,7 @@ function fileSinkFor(usualFormat: "auto" | FileFormat): SinkConnector {
       file: { type: "string", importance: "high", doc: "The file, in a folder that --files has named." },
       format: {
         type: "string",
-        default: usualFormat,
+        default: defaultFormat,
         values: ["auto", ...fileFormats],
         importance: "medium",
         doc: "auto: by the name of the file.",
@@ -44,7 +44,7 @@ function fileSinkFor(usualFormat: "auto" | FileFormat): SinkConnector {
         default: "auto",
         importance: "low",
         doc: "The delimiter of CSV files: by default that of the existing file, or a comma.",
-        check: wrongDelimiter,
+        check: delimiterError,
       },
     },
     async check({ config, allowedPath }) {
@@ -59,7 +59,7 @@ function fileSinkFor(usualFormat: "auto" | FileFormat): SinkConnector {
       const path = await allowedPath(config.file);
       const format = formatOf(config.format, path);
       await (await files.open(path, "write")).close();
-      if (format === "csv") return openCsv(files, path, config.columns, delimiterIn(config.delimiter));
+      if (format === "csv") return openCsv(files, path, config.columns, parseDelimiter(config.delimiter));
       const lineOf = format === "json" ? jsonLine : textLine;
       return { write: (records) => withFile(files, path, (file) => append(file, Buffer.concat(records.map(lineOf)))) };
     },
@@ -107,8 +107,8 @@ function layoutIn(file: File, delimiter: string | undefined): Header | undefined
   const bytes = headOf(file, chunkBytes);
   const head = decodeText(bytes, encodingOf(bytes));
   if (!head.text.isWellFormed()) throw new ConfigurationRefused(invalidText(file.path, 0, head));
-  const layout = layoutOf(head.text, { isWhole: true, delimiter, hasHeader: true });
-  return layout && { delimiter: layout.delimiter, columns: layout.columns.map(originalCell) };
+  const layout = csvLayoutOf(head.text, { isWhole: true, delimiter, hasHeader: true });
+  return layout && { delimiter: layout.delimiter, columns: layout.columns.map(unescapeCsvFormula) };
 }
 
 type Header = Pick<CsvLayout, "delimiter" | "columns">;
@@ -135,7 +135,9 @@ function openCsv(files: FileSystem, path: string, chosen: readonly string[], del
       return columns.map((name) => cellOf(record, name));
     });
     const used = former?.delimiter ?? delimiter ?? ",";
-    const text = stringify([...(header === undefined ? [columns.map(safeCell)] : []), ...rows], { delimiter: used });
+    const text = stringify([...(header === undefined ? [columns.map(escapeCsvFormula)] : []), ...rows], {
+      delimiter: used,
+    });
     append(file, Buffer.from(text));
     written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };
   };
@@ -146,10 +148,10 @@ function cellOf(record: SinkRecord, name: string): string {
   const { schema, value: fields } = record.value;
   const value = fieldOf(fields as PlainObject, name) ?? null;
   if (value === null) return "";
-  if (typeof value === "string") return safeCell(value);
+  if (typeof value === "string") return escapeCsvFormula(value);
   if (Buffer.isBuffer(value) && !isUtf8(value))
     throw new RecordRefused(record, new Misfit(value, "is not UTF-8, which a CSV file needs", name).message);
-  if (Buffer.isBuffer(value)) return safeCell(value.toString());
+  if (Buffer.isBuffer(value)) return escapeCsvFormula(value.toString());
   const fieldSchema = schema?.fields?.find(({ field }) => field === name);
   return textOfPlain(typeof value === "object" ? toJsonValue(fieldSchema, value, "NUMERIC") : value);
 }

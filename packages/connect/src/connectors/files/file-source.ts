@@ -5,11 +5,11 @@
  */
 import { messageOf } from "@samsa/env";
 import { type SourceConnector, source } from "../../connector/index.ts";
-import { partsOf } from "../shared-work.ts";
-import { type FileFormat, fileFormats, wrongDelimiter } from "./file-formats.ts";
-import { isPattern } from "./files-of-pattern.ts";
+import { splitIntoTasks } from "../shared-work.ts";
+import { delimiterError, type FileFormat, fileFormats } from "./file-formats.ts";
+import { isPattern } from "./file-glob.ts";
 import { lastLineSettings } from "./last-line.ts";
-import { FileReadings } from "./rotation/file-readings.ts";
+import { FileReaders } from "./rotation/file-readers.ts";
 import { encodingLabels } from "./text-encoding.ts";
 
 /** How often the files are looked at for more. */
@@ -19,7 +19,7 @@ export const fileSource: SourceConnector = fileSourceFor("auto");
 /** Kafka's FileStreamSource, which knows only lines. */
 export const fileStreamSource: SourceConnector = fileSourceFor("lines");
 
-function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
+function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
   return source({
     version: "1",
     doc: "Reads files into topics.",
@@ -34,7 +34,7 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
       topic: { type: "string", importance: "high", doc: "The topic to write to." },
       format: {
         type: "string",
-        default: usualFormat,
+        default: defaultFormat,
         values: ["auto", ...fileFormats],
         importance: "medium",
         doc: "auto: by the name of the file.",
@@ -52,7 +52,7 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
         default: "auto",
         importance: "low",
         doc: "The delimiter of CSV files; tab for a tab.",
-        check: wrongDelimiter,
+        check: delimiterError,
       },
       header: {
         type: "boolean",
@@ -84,11 +84,11 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
         return [{ setting: "file", message: messageOf(error) }];
       }
     },
-    tasks: ({ config }, tasksMax) => (isPattern(config.file) ? partsOf(tasksMax) : [{}]),
+    tasks: ({ config }, tasksMax) => (isPattern(config.file) ? splitIntoTasks(tasksMax) : [{}]),
     async *read({ config, ...context }) {
       const { signal, sleep, report } = context;
       const lastLine = config["last.line"].toLowerCase();
-      const isLikeKafka = usualFormat === "lines" && config.format.toLowerCase() === "lines";
+      const isLikeKafka = defaultFormat === "lines" && config.format.toLowerCase() === "lines";
       const options = {
         ...config,
         lastLine: lastLine === "auto" && isLikeKafka ? "wait" : lastLine,
@@ -96,7 +96,7 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
         hasHeader: config.header,
         recordsMax: config["batch.size"],
       };
-      const readings = new FileReadings(config.file, options, context);
+      const readings = new FileReaders(config.file, options, context);
       try {
         while (!signal.aborted) {
           for await (const batch of readings.available()) {

@@ -17,8 +17,8 @@ const world = createRealWorld({ logger: silentLogger });
 
 function contextOf(config: typeof fileSource.config, texts: Readonly<Record<string, string>>) {
   const all = { topic: "rows", ...texts, file: join(folder, texts.file ?? "") };
-  const { values, mistakes } = readSettings(config, { written: all, texts: all });
-  assert.deepEqual(mistakes, []);
+  const { values, errors } = readSettings(config, { written: all, texts: all });
+  assert.deepEqual(errors, []);
   const { files, clock, logger } = world;
   const allowedAddress = (port: number) => ({ host: "127.0.0.1", port });
   return {
@@ -117,7 +117,7 @@ test("unparsable rows and lines are rejected individually, with the reason", asy
     { id: "2", name: "c" },
     { id: "4", name: "f" },
   ]);
-  assert.match(table.refused.join(), /text follows quotes that are closed.*1,"a" b,A row has 3 cells.*3,d,e/s);
+  assert.match(table.refused.join(), /text after a closing quote.*1,"a" b,A row has 3 cells.*3,d,e/s);
   save("bad.jsonl", '{"id":1}\n{id:2}\n\n{"id":9007199254740993}');
   const lines = await read({ file: "bad.jsonl" });
   assert.deepEqual(lines.values, [{ id: 1 }, { id: 9007199254740993n }]);

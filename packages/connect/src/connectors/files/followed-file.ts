@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { type File, type FileSystem, FileSystemError } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
-import { idOf, type ListedFile } from "./files-of-pattern.ts";
+import { fileIdOf, type ListedFile } from "./file-glob.ts";
 import { type DecodedText, decodeText, encodingNamed, encodingOf } from "./text-encoding.ts";
 
 export const chunkBytes = 256 * 1024;
@@ -47,7 +47,7 @@ export class FollowedFile {
     });
     try {
       const status = await files.status(path);
-      if (status === undefined || idOf(status) !== id) throw new FileChanged(path);
+      if (status === undefined || fileIdOf(status) !== id) throw new FileChanged(path);
       return new FollowedFile(file);
     } catch (error) {
       await file.close();

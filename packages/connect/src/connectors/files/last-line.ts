@@ -1,6 +1,6 @@
 /** A last line without a line break is either complete, or its writer has paused. */
 import type { SourceRecord } from "../../connector/index.ts";
-import { type CsvLayout, rowsIn } from "./csv-layout.ts";
+import { type CsvLayout, parseCsvRows } from "./csv-layout.ts";
 import type { FileFormat } from "./file-formats.ts";
 
 export const lastLineSettings = ["auto", "wait", "read"] as const;
@@ -20,5 +20,5 @@ export function seemsComplete({ text, records, layout, format, filename, hasGrow
   if (!hasGrown && !/\.log$/i.test(filename)) return true;
   if (format === "lines" || records.some(({ refused }) => refused !== undefined)) return false;
   if (layout === undefined) return !/\d$/.test(text);
-  return rowsIn(text, layout.delimiter).every((cells) => cells.length >= layout.columns.length);
+  return parseCsvRows(text, layout.delimiter).every((cells) => cells.length >= layout.columns.length);
 }

@@ -4,10 +4,10 @@ import { messageOf } from "@samsa/env";
 import { parseLosslessJson } from "@samsa/values";
 import type { Schema, SourceRecord } from "../../connector/index.ts";
 import { withKey } from "../record-key.ts";
-import { type CsvLayout, rowsIn } from "./csv-layout.ts";
+import { type CsvLayout, parseCsvRows } from "./csv-layout.ts";
 import type { FileFormat } from "./file-formats.ts";
 import { rowEnds } from "./record-ends.ts";
-import { withoutMark } from "./text-encoding.ts";
+import { withoutByteOrderMark } from "./text-encoding.ts";
 
 const text: Schema = { type: "string", optional: false };
 
@@ -15,14 +15,14 @@ const text: Schema = { type: "string", optional: false };
 export type ReadRecords = (taken: string, layout: CsvLayout | undefined) => SourceRecord[];
 
 function linesIn(taken: string): string[] {
-  const lines = withoutMark(taken).split(/\r\n|\r|\n/);
+  const lines = withoutByteOrderMark(taken).split(/\r\n|\r|\n/);
   // The last line break ends a line, and begins none.
   if (lines.at(-1) === "") lines.pop();
   return lines;
 }
 
 /** `key`: the column or field that becomes the key. */
-export const readers: Readonly<Record<FileFormat, (key: string) => ReadRecords>> = {
+export const recordReaders: Readonly<Record<FileFormat, (key: string) => ReadRecords>> = {
   lines: () => (taken) => linesIn(taken).map((line) => ({ value: { schema: text, value: line } })),
   json: (key) => (taken) =>
     linesIn(taken)
@@ -35,7 +35,7 @@ function csvRecords(taken: string, layout: CsvLayout, key: string): SourceRecord
   const { columns, delimiter } = layout;
   let rows: string[][];
   try {
-    rows = rowsIn(taken, delimiter);
+    rows = parseCsvRows(taken, delimiter);
   } catch {
     const ends = [...rowEnds(taken, delimiter, true)];
     const [only, ...others] = ends.map((end, index) => taken.slice(ends[index - 1] ?? 0, end));

@@ -1,9 +1,9 @@
 /** Spreadsheets would run a text that looks like a formula. */
-export function safeCell(text: string): string {
+export function escapeCsvFormula(text: string): string {
   return /^[=+\-@\t\r]/.test(text) && !/^[+-]?[\d.,\s]*$/.test(text) ? `'${text}` : text;
 }
 
-/** Reverses `safeCell`. */
-export function originalCell(cell: string): string {
-  return safeCell(cell.slice(1)) === cell ? cell.slice(1) : cell;
+/** Reverses `escapeCsvFormula`. */
+export function unescapeCsvFormula(cell: string): string {
+  return escapeCsvFormula(cell.slice(1)) === cell ? cell.slice(1) : cell;
 }

@@ -41,7 +41,7 @@ export function encodingOf(start: Buffer): TextEncoding {
   return encodingNamed(label) ?? { label, bytesOf: oneByte };
 }
 
-export function withoutMark(text: string): string {
+export function withoutByteOrderMark(text: string): string {
   return text.startsWith("\uFEFF") ? text.slice(1) : text;
 }
 

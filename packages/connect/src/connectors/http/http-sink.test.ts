@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation, serveSimulatedHttp } from "@samsa/env/simulated";
-import { sleep } from "../../tasks/task-context.ts";
+import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { httpSink } from "./http-sink.ts";
 
 test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delivers once it responds", async () => {
@@ -21,7 +21,7 @@ test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delive
   const context = {
     ...{ clock: world.clock, kafka: { cluster: { world } }, logger: silentLogger, signal },
     config: { url: "http://service", method: "POST", headers: "", format: "value", "batch.size": 1 },
-    sleep: (delayMs: number) => sleep(world.clock, delayMs, signal),
+    sleep: (delayMs: number) => sleepOrThrow(world.clock, delayMs, signal),
     retrying: (reason: string) => reports.push(`${Math.round(simulation.nowMs / 1000)} ${reason.split("\n")[0]}`),
   };
   const sink = (await httpSink.open?.(context as never)) ?? assert.fail();

@@ -7,15 +7,15 @@
 import type { HttpRequest, HttpStream } from "@samsa/env";
 import { reasonOf } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
+import { type HttpEndpoint, httpEndpointOf, httpUrlError, requestTimeoutMs } from "./http-endpoint.ts";
 import { contentOf, type HttpFormat, idempotencyKey, requestsOf } from "./http-requests.ts";
-import { requestTimeoutMs, type WebTarget, webTargetOf, wrongWebUrl } from "./web-target.ts";
 
 const definitions = {
   url: {
     type: "password",
     importance: "high",
     doc: "The request URL, as https://user:password@host/path",
-    check: wrongWebUrl,
+    check: httpUrlError,
   },
   method: {
     type: "string",
@@ -67,7 +67,7 @@ const reportedSilenceMs = 10_000;
 const retryAfterMsMax = 24 * 3_600_000;
 const quotedLengthMax = 500;
 /** How much of an answer is read. */
-const answerBytesMax = 64 * 1024;
+const responseBytesMax = 64 * 1024;
 
 type Content = Pick<HttpRequest, "method" | "headers" | "body">;
 type HttpContext = SinkContext<typeof definitions>;
@@ -88,7 +88,7 @@ export const httpSink = sink({
           for (const record of request) sent.add(record);
         }
       },
-      left: (partitions) => service.left(partitions),
+      onRevoked: (partitions) => service.onRevoked(partitions),
     };
   },
 });
@@ -101,13 +101,13 @@ interface Outage {
 
 class HttpService {
   readonly #context: HttpContext;
-  readonly #target: WebTarget;
+  readonly #target: HttpEndpoint;
   /** The first record of the request in progress, until its partition is revoked. */
   #current: SinkRecord | undefined;
 
   constructor(context: HttpContext) {
     this.#context = context;
-    this.#target = webTargetOf(context.config.url);
+    this.#target = httpEndpointOf(context.config.url);
   }
 
   /** Retries until the service accepts the records. Rejects with RecordRefused, or if the task has to give them up. */
@@ -132,7 +132,7 @@ class HttpService {
   }
 
   /** Another task sends these partitions now, and a late request would undo newer ones. */
-  left(partitions: readonly { readonly topic: string; readonly partition: number }[]): void {
+  onRevoked(partitions: readonly { readonly topic: string; readonly partition: number }[]): void {
     const { originalTopic, partition } = this.#current ?? {};
     if (partitions.some((each) => each.topic === originalTopic && each.partition === partition))
       this.#current = undefined;
@@ -190,7 +190,7 @@ async function startOf({ body }: HttpStream): Promise<string> {
   for await (const chunk of body) {
     chunks.push(chunk);
     size += chunk.length;
-    if (size > answerBytesMax) break;
+    if (size > responseBytesMax) break;
   }
   return Buffer.concat(chunks).toString();
 }

@@ -20,8 +20,8 @@ interface Received {
   readonly body: string;
 }
 
-/** `answer` returns the status. `retryAfter` returns that header of a 429. */
-async function openService(answer: (request: Received) => number, retryAfter = (): string => "0") {
+/** `respond` returns the status. `retryAfter` returns that header of a 429. */
+async function openService(respond: (request: Received) => number, retryAfter = (): string => "0") {
   const received: Received[] = [];
   const server = createServer(async (request, response) => {
     const chunks: Buffer[] = [];
@@ -29,7 +29,7 @@ async function openService(answer: (request: Received) => number, retryAfter = (
     const { method, headers } = request;
     const each = { method, headers, body: Buffer.concat(chunks).toString() };
     received.push(each);
-    const status = answer(each);
+    const status = respond(each);
     response
       .writeHead(status, { 307: { location: "/elsewhere" }, 429: { "retry-after": retryAfter() } }[status] ?? {})
       .end(status < 300 ? "" : `no ${status}`);
@@ -74,8 +74,8 @@ test("the HTTP sink sends each record with an idempotency key, and retries outag
   });
   assert.deepEqual(await opened.read("calls-letters", 1), [{ key: null, value: "bad" }]);
   await until(opened.kafka, () => service.received.some(({ body }) => body === '{"id":4}'));
-  const places = [0, 1, 2, 2, 2, 3].map((offset) => `calls/0/${offset}`);
-  assert.deepEqual(service.keys(), places);
+  const locations = [0, 1, 2, 2, 2, 3].map((offset) => `calls/0/${offset}`);
+  assert.deepEqual(service.keys(), locations);
   const [first, last] = [service.received[0], service.received.at(-1)];
   assert.equal(first?.method, "PUT");
   assert.equal(first?.headers.authorization, `Basic ${Buffer.from("shop:pass word").toString("base64")}`);
@@ -100,7 +100,7 @@ test("the HTTP sink honors Retry-After, reports the cause and resumes at the rej
   );
   await worker.configure("quota", { "connector.class": "http", topics: "quota", url: `http://${service.host}` });
   for (const seconds of [600, 86_400, 1]) {
-    const trace = `${service.host} answers 429: no 429\nThe request is retried in ${seconds} s.`;
+    const trace = `${service.host} responded with 429: no 429\nThe request is retried in ${seconds} s.`;
     await until(kafka, () => worker.storage.statuses.tasks("quota").get(0)?.trace === trace);
     assert.equal(worker.storage.statuses.tasks("quota").get(0)?.state, "RESTARTING");
     headers.shift();

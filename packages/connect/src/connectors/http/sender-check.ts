@@ -4,7 +4,7 @@ import { createHash, createHmac, timingSafeEqual } from "node:crypto";
 /** In small letters, as Node has them. */
 export type RequestHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
 
-export interface SenderRules {
+export interface WebhookAuthRules {
   readonly secret: string;
   /** The header with the secret itself, in small letters. */
   readonly secretHeader: string;
@@ -13,7 +13,7 @@ export interface SenderRules {
 }
 
 /** Takes the secret as it is, after `Bearer`, and as the password of HTTP Basic. */
-export function sendsSecret(headers: RequestHeaders, { secret, secretHeader }: SenderRules): boolean {
+export function hasSecret(headers: RequestHeaders, { secret, secretHeader }: WebhookAuthRules): boolean {
   const written = String(headers[secretHeader] ?? "");
   const [, scheme, rest = ""] = /^(bearer|basic) +(.*)$/i.exec(written) ?? [];
   const given = scheme === undefined ? written : scheme.toLowerCase() === "basic" ? passwordIn(rest) : rest;
@@ -22,7 +22,7 @@ export function sendsSecret(headers: RequestHeaders, { secret, secretHeader }: S
 }
 
 /** Takes hexadecimal digits and base64, with `sha256=` before them or without. */
-export function hasSignature(headers: RequestHeaders, body: Buffer, rules: SenderRules): boolean {
+export function hasSignature(headers: RequestHeaders, body: Buffer, rules: WebhookAuthRules): boolean {
   const written = String(headers[rules.signatureHeader] ?? "").replace(/^sha256=/i, "");
   const given = Buffer.from(written, /^[\da-f]{64}$/i.test(written) ? "hex" : "base64");
   const expected = createHmac("sha256", rules.secret).update(body).digest();

@@ -8,9 +8,9 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 // biome-ignore-end lint/style/noRestrictedImports: as above
 import type { ListenAddress } from "../../connector/index.ts";
-import { hasSignature, type RequestHeaders, type SenderRules, sendsSecret } from "./sender-check.ts";
+import { hasSecret, hasSignature, type RequestHeaders, type WebhookAuthRules } from "./sender-check.ts";
 
-export interface WebhookRules extends SenderRules {
+export interface WebhookRules extends WebhookAuthRules {
   readonly path: string;
   readonly bodyBytesMax: number;
 }
@@ -91,7 +91,7 @@ export class WebhookServer {
     const body = Buffer.concat(chunks);
     if (this.#rules.signatureHeader !== "" && !hasSignature(headers, body, this.#rules))
       return refuse(request, response, [401, `The header ${this.#rules.signatureHeader} has no valid signature.`]);
-    this.#received.push({ headers, body, answer: (status, reason) => answer(response, [status, reason]) });
+    this.#received.push({ headers, body, answer: (status, reason) => result(response, [status, reason]) });
     this.#wake();
   }
 
@@ -100,7 +100,7 @@ export class WebhookServer {
     const { path, bodyBytesMax, signatureHeader } = this.#rules;
     if (url.replace(/\?.*$/s, "") !== path) return [404, "There is no webhook at this path."];
     if (!methods.has(method)) return [405, "A webhook accepts only POST and PUT."];
-    if (signatureHeader === "" && !sendsSecret(headers, this.#rules))
+    if (signatureHeader === "" && !hasSecret(headers, this.#rules))
       return [401, `The header ${this.#rules.secretHeader} does not have the secret.`];
     if ((headers["content-encoding"] ?? "identity") !== "identity")
       return [415, "Compressed bodies are not supported."];
@@ -117,11 +117,11 @@ function tooLarge(bytesMax: number): Refusal {
 }
 
 function refuse(request: IncomingMessage, response: ServerResponse, refusal: Refusal): void {
-  answer(response, refusal);
+  result(response, refusal);
   request.resume();
 }
 
-function answer(response: ServerResponse, [status, reason]: Refusal): void {
+function result(response: ServerResponse, [status, reason]: Refusal): void {
   if (response.writableEnded) return;
   const body = reason === undefined ? "" : `${reason}\n`;
   response.writeHead(status, {

@@ -13,7 +13,7 @@ import { fullName, readColumns } from "./catalog.ts";
 import type { Origin } from "./change-records.ts";
 import { shapeOfLogged } from "./logged-shapes.ts";
 import { LoggedWrites } from "./logged-writes.ts";
-import { type BinlogPosition, isAtOrAfter, isSame, resetAdvice } from "./position.ts";
+import { type BinlogPosition, isAtOrAfter, isSamePosition, resetOffsetsHint } from "./position.ts";
 import type { Batches, Reading } from "./reading.ts";
 import { takesSnapshots } from "./settings.ts";
 import { shapeOfTable, type TableShape } from "./table-shape.ts";
@@ -57,7 +57,7 @@ export class ChangeReader {
   async *catchUp(end: BinlogPosition): Batches<ReadonlySet<string>> {
     const reading = this.#reading;
     this.#created.clear();
-    while (!isSame(reading.position, end)) {
+    while (!isSamePosition(reading.position, end)) {
       yield* this.#step();
       if (isAtOrAfter(reading.position, end)) break;
     }
@@ -154,7 +154,7 @@ export class ChangeReader {
         for (const name of this.#readAmong(statement.tables).map(fullName)) {
           this.haveTablesChanged = true;
           reading.status.addDifference(
-            `ALTER TABLE has added or removed rows of ${name} without a change each. ${resetAdvice}`,
+            `ALTER TABLE has added or removed rows of ${name} without a change each. ${resetOffsetsHint}`,
           );
         }
         return;
@@ -162,7 +162,7 @@ export class ChangeReader {
         for (const name of this.#readAmong(statement.tables).map(fullName))
           if (this.#hasRows(name))
             reading.status.addDifference(
-              `ALTER TABLE may have changed values or keys of ${name} without a change each. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice. ${resetAdvice}`,
+              `ALTER TABLE may have changed values or keys of ${name} without a change each. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice. ${resetOffsetsHint}`,
             );
         return this.#writes.clear();
       case "dropOrRename":
@@ -227,7 +227,7 @@ export class ChangeReader {
     const fact = `RENAME has replaced ${name} by another table`;
     if (!config["snapshot.on.alter"] || !takesSnapshots(config))
       return reading.status.addDifference(
-        `${fact}. If its rows differ, the topic is outdated. With snapshots and snapshot.on.alter=true, such tables are read again. ${resetAdvice}`,
+        `${fact}. If its rows differ, the topic is outdated. With snapshots and snapshot.on.alter=true, such tables are read again. ${resetOffsetsHint}`,
       );
     reading.tables.set(name, {});
     reading.finish(name);
@@ -272,13 +272,13 @@ export class ChangeReader {
 
   #reportPossibleLoss(subject: string, { gtid }: TransactionEvent): void {
     this.#reading.status.addDifference(
-      `${subject} is logged without its rows in the transaction ${gtid}. If it has changed a table that is read, that change is missing, and its session needs binlog_format=ROW. ${resetAdvice}`,
+      `${subject} is logged without its rows in the transaction ${gtid}. If it has changed a table that is read, that change is missing, and its session needs binlog_format=ROW. ${resetOffsetsHint}`,
     );
   }
 }
 
 function wrongFormat(fact: string, setting: string, { gtid, file, pos }: TransactionEvent): ConfigurationRefused {
   return new ConfigurationRefused(
-    `${fact} in the transaction ${gtid}, at position ${pos} of ${file}. Every session needs ${setting}, and open sessions keep their value after SET GLOBAL. ${resetAdvice}`,
+    `${fact} in the transaction ${gtid}, at position ${pos} of ${file}. Every session needs ${setting}, and open sessions keep their value after SET GLOBAL. ${resetOffsetsHint}`,
   );
 }

@@ -90,12 +90,12 @@ export class ChangeRecords {
   #record(shape: TableShape, op: string, before: Row | null, after: Row | null, origin: Origin): SourceRecord {
     const nowMs = this.#nowMs();
     const { version, prefix } = this.#settings;
-    const { timestampMs, serverId, ...place } = origin;
+    const { timestampMs, serverId, ...location } = origin;
     const times = (ms: number) => ({ ts_us: ms * 1000, ts_ns: BigInt(ms) * 1_000_000n });
     const source = {
-      ...{ version, connector: "mariadb", name: prefix, ts_ms: timestampMs, snapshot: place.snapshot },
+      ...{ version, connector: "mariadb", name: prefix, ts_ms: timestampMs, snapshot: location.snapshot },
       ...{ db: shape.database, sequence: null, ...times(timestampMs), table: shape.table, server_id: serverId },
-      ...{ gtid: place.gtid, file: place.file, pos: place.pos, row: place.row, thread: null, query: null },
+      ...{ gtid: location.gtid, file: location.file, pos: location.pos, row: location.row, thread: null, query: null },
       ...(shape.columnTypes === undefined ? {} : { columns: shape.columnTypes }),
     };
     const value = { before, after, source, transaction: null, op, ts_ms: nowMs, ...times(nowMs) };

@@ -1,5 +1,5 @@
 /** Finds what would keep rows or changes from the connector, before it is created. */
-import type { SettingMistake } from "../../connector/index.ts";
+import type { SettingError } from "../../connector/index.ts";
 import { fullName, readTables } from "./catalog.ts";
 import type { Database } from "./database.ts";
 import { addressOf, isTableRead, type MariadbSettings, takesSnapshots } from "./settings.ts";
@@ -7,16 +7,16 @@ import { addressOf, isTableRead, type MariadbSettings, takesSnapshots } from "./
 /** The check has a time limit. The snapshot checks each table again. */
 const checkedTablesMax = 200;
 
-export async function findMistakes(server: Database, config: MariadbSettings): Promise<readonly SettingMistake[]> {
+export async function validateSettings(server: Database, config: MariadbSettings): Promise<readonly SettingError[]> {
   const setting = config.url === undefined ? "database.hostname" : "url";
-  const ofServer = (await serverMistakes(server, config)).map((message) => ({ setting, message }));
-  return [...ofServer, ...(await tableMistakes(server, config))];
+  const ofServer = (await serverErrors(server, config)).map((message) => ({ setting, message }));
+  return [...ofServer, ...(await tableErrors(server, config))];
 }
 
-async function serverMistakes(server: Database, config: MariadbSettings): Promise<readonly string[]> {
+async function serverErrors(server: Database, config: MariadbSettings): Promise<readonly string[]> {
   if ((await server.variable("log_bin")) !== "ON")
     return ["The server writes no binlog. Start it with log_bin, binlog_format=ROW and binlog_row_metadata=FULL."];
-  const mistakes: string[] = [];
+  const errors: string[] = [];
   for (const [name, required] of [
     ["binlog_format", "ROW"],
     ["binlog_row_image", "FULL"],
@@ -24,38 +24,36 @@ async function serverMistakes(server: Database, config: MariadbSettings): Promis
   ] as const) {
     const value = await server.variable(name);
     if (value.toUpperCase() !== required)
-      mistakes.push(
+      errors.push(
         `${name} is ${value}. SET GLOBAL ${name} = '${required}'; changes it, and the server's configuration file keeps it.`,
       );
   }
-  if (config["snapshot.mode"] === "initial_only") return mistakes;
+  if (config["snapshot.mode"] === "initial_only") return errors;
   const [replicating] = await server.query("SHOW GLOBAL STATUS LIKE 'Slaves_running'");
   if (Number(replicating?.Value) > 0 && (await server.variable("log_slave_updates")) !== "ON")
-    mistakes.push(
-      "The server is a replica whose binlog lacks the replicated changes. Start it with log_slave_updates.",
-    );
+    errors.push("The server is a replica whose binlog lacks the replicated changes. Start it with log_slave_updates.");
   const grants = (await server.query("SHOW GRANTS")).flatMap((row) => Object.values(row));
   if (!grants.some((grant) => /(?:ALL PRIVILEGES|REPLICATION (?:SLAVE|REPLICA)(?:,.*)?) ON \*\.\*/.test(String(grant))))
-    mistakes.push(`The user may not read the binlog. GRANT REPLICATION SLAVE ON *.* TO ${await userOf(server)};`);
-  return mistakes;
+    errors.push(`The user may not read the binlog. GRANT REPLICATION SLAVE ON *.* TO ${await userOf(server)};`);
+  return errors;
 }
 
-async function tableMistakes(server: Database, config: MariadbSettings): Promise<readonly SettingMistake[]> {
+async function tableErrors(server: Database, config: MariadbSettings): Promise<readonly SettingError[]> {
   const { database } = addressOf(config);
   const setting = config.url === undefined ? "database.user" : "url";
   const isRead = isTableRead(config);
   const tables = (await readTables(server)).filter((table) => isRead(table));
-  const mistakes: SettingMistake[] = [];
+  const errors: SettingError[] = [];
   const user = await userOf(server);
-  const denied = (name: string): SettingMistake => ({
+  const denied = (name: string): SettingError => ({
     setting,
     message: `The user may not read ${name}. GRANT SELECT ON ${name} TO ${user};`,
   });
   if (takesSnapshots(config)) {
     for (const table of tables.slice(0, checkedTablesMax))
-      if ((await server.access(table)) === "denied") mistakes.push(denied(fullName(table)));
+      if ((await server.access(table)) === "denied") errors.push(denied(fullName(table)));
   }
-  if (tables.length > 0) return mistakes;
+  if (tables.length > 0) return errors;
   // The catalog hides tables without privileges. The server checks privileges before it looks for a table.
   if ((await server.access({ database: database ?? "samsa_check", table: "samsa_check" })) === "denied") {
     if (!takesSnapshots(config)) return [];

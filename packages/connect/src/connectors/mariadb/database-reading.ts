@@ -19,7 +19,14 @@ import {
 } from "./catalog.ts";
 import { ChangeReader } from "./change-reader.ts";
 import type { Database } from "./database.ts";
-import { type BinlogPosition, isAhead, isSame, positionOf, type StoredPosition, startingAt } from "./position.ts";
+import {
+  type BinlogPosition,
+  isAhead,
+  isSamePosition,
+  positionOf,
+  type StoredPosition,
+  startingAt,
+} from "./position.ts";
 import { type Batches, type Context, prefixOf, Reading } from "./reading.ts";
 import { addressOf, takesSnapshots } from "./settings.ts";
 import { writeSnapshot } from "./snapshot.ts";
@@ -170,7 +177,7 @@ async function* updateTables(
 async function beginLaterSnapshot({ database, position, context }: Reading): Promise<BinlogPosition> {
   for (let attempt = 0; attempt < snapshotAttemptsMax; attempt++) {
     const at = await database.beginSnapshot();
-    if (!isAhead(position, at) && !(position.rows > 0 && isSame(position, at))) return at;
+    if (!isAhead(position, at) && !(position.rows > 0 && isSamePosition(position, at))) return at;
     await context.sleep(pollMs);
   }
   throw new Error(`The server does not have the transactions up to ${position.gtids}, which are already read.`);

@@ -2,7 +2,7 @@
 import { ConfigurationRefused } from "../../connector/index.ts";
 import type { LoggedTable } from "./binlog/table-map.ts";
 import { type ColumnRoles, currentRoles, fullName, readColumns, readTables } from "./catalog.ts";
-import { resetAdvice } from "./position.ts";
+import { resetOffsetsHint } from "./position.ts";
 import type { Reading } from "./reading.ts";
 import { takesSnapshots } from "./settings.ts";
 import { type Column, shapeOfTable, type TableShape } from "./table-shape.ts";
@@ -16,7 +16,7 @@ export async function shapeOfLogged(reading: Reading, table: LoggedTable): Promi
   const { columns } = table;
   if (columns === undefined)
     throw new ConfigurationRefused(
-      `The binlog does not name the columns of ${name}. SET GLOBAL binlog_row_metadata = 'FULL'; changes that for new changes. ${resetAdvice}`,
+      `The binlog does not name the columns of ${name}. SET GLOBAL binlog_row_metadata = 'FULL'; changes that for new changes. ${resetOffsetsHint}`,
     );
   const [listed] = await readTables(database, table);
   if (listed === undefined && !tables.has(name) && takesSnapshots(context.config)) {

@@ -7,7 +7,9 @@ import { fullName, writesElsewhere } from "./catalog.ts";
 import type { Reading } from "./reading.ts";
 
 /** `possible`: the statement joins the table with others, or has a view or trigger, so it may not change it. */
-export type Effect = { readonly type: "none" } | { readonly type: "certain" | "possible"; readonly table: TableName };
+export type StatementEffect =
+  | { readonly type: "none" }
+  | { readonly type: "certain" | "possible"; readonly table: TableName };
 
 const cachedMax = 10_000;
 
@@ -26,7 +28,7 @@ export class LoggedWrites {
   }
 
   /** `names` can include aliases, columns and temporary tables. */
-  async effectOf(names: readonly TableName[]): Promise<Effect> {
+  async effectOf(names: readonly TableName[]): Promise<StatementEffect> {
     const { isRead, tables } = this.#reading;
     const others = names.filter((name) => !isRead(name));
     for (const table of names.filter((name) => isRead(name))) {

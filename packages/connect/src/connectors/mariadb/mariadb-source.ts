@@ -1,6 +1,6 @@
 /** The connector `mariadb`: rows of MariaDB databases and all their changes, in Debezium's envelope. */
 import { type SourceContext, source } from "../../connector/index.ts";
-import { findMistakes } from "./checks.ts";
+import { validateSettings } from "./checks.ts";
 import { Database } from "./database.ts";
 import { readDatabase } from "./database-reading.ts";
 import { addressOf, definitions, rules } from "./settings.ts";
@@ -12,7 +12,7 @@ export const mariadbSource = (version: string) =>
     doc: "Reads the rows of MariaDB databases, then all their changes.",
     async check({ config }) {
       await using database = await Database.open(addressOf(config));
-      return await findMistakes(database, config);
+      return await validateSettings(database, config);
     },
     async *read(context: SourceContext<typeof definitions>) {
       await using database = await Database.open(addressOf(context.config));

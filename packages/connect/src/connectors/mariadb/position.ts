@@ -49,7 +49,7 @@ export interface StoredPosition {
   readonly isInSnapshot: boolean;
 }
 
-export const resetAdvice =
+export const resetOffsetsHint =
   "To read all rows again, stop the connector, reset its offsets, and resume it: samsa connect stop, samsa connect offsets --reset, samsa connect resume.";
 
 export function startingAt({ file, pos, gtids }: BinlogPosition): Position {
@@ -104,7 +104,7 @@ export function withGtid(gtids: string, gtid: string): string {
 }
 
 /** Whether the positions are behind the same transactions, on whichever servers. */
-export function isSame(a: BinlogPosition, b: BinlogPosition): boolean {
+export function isSamePosition(a: BinlogPosition, b: BinlogPosition): boolean {
   if (a.gtids === "" && b.gtids === "") return a.file === b.file && a.pos === b.pos;
   return gtidsIn(a.gtids).toSorted().join() === gtidsIn(b.gtids).toSorted().join();
 }

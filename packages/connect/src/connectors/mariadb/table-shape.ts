@@ -4,8 +4,8 @@ import { withColumnType } from "../../connector/types.ts";
 import {
   columnTypesText,
   envelopeSchema,
-  field,
   keySchema,
+  schemaField,
   sourceField,
   topicName,
 } from "../debezium/envelope-schema.ts";
@@ -52,14 +52,14 @@ export interface ShapeSettings {
 }
 
 const ownFields: readonly SchemaField[] = [
-  field("table", "string", true),
-  field("server_id", "int64", false),
-  field("gtid", "string", true),
-  field("file", "string", false),
-  field("pos", "int64", false),
-  field("row", "int32", false),
-  field("thread", "int64", true),
-  field("query", "string", true),
+  schemaField("table", "string", true),
+  schemaField("server_id", "int64", false),
+  schemaField("gtid", "string", true),
+  schemaField("file", "string", false),
+  schemaField("pos", "int64", false),
+  schemaField("row", "int32", false),
+  schemaField("thread", "int64", true),
+  schemaField("query", "string", true),
 ];
 const source = sourceField("mariadb", ownFields, false);
 const sourceWithTypes = sourceField("mariadb", ownFields, true);

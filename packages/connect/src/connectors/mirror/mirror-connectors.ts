@@ -10,14 +10,14 @@ import {
   type SourceContext,
   source,
 } from "../../connector/index.ts";
-import { Merged } from "../merged.ts";
-import { partsOf } from "../shared-work.ts";
+import { MergedSources } from "../merged.ts";
+import { splitIntoTasks } from "../shared-work.ts";
 import { GroupMirror } from "./groups/group-mirror.ts";
+import { createInternalTopic } from "./internal-topics.ts";
 import { heartbeatRecord } from "./mirror-records.ts";
-import { createOwnTopic } from "./own-topics.ts";
 import { heartbeatsTopic } from "./replication-policy.ts";
-import { flowSettings, groupSettings, heartbeatSettings, rulesFor, selection, topicSettings } from "./settings.ts";
-import { reachedSource, wrongSource } from "./source-cluster.ts";
+import { flowSettings, groupSettings, heartbeatSettings, nameFilter, rulesFor, topicSettings } from "./settings.ts";
+import { connectToSourceCluster, validateSourceCluster } from "./source-cluster.ts";
 import { TopicMirror } from "./topic-mirror.ts";
 
 const copiesBytes = true;
@@ -28,11 +28,11 @@ export const mirrorSource: SourceConnector = source({
   rules: rulesFor(topicConfig),
   copiesBytes,
   doc: "Copies the topics of another Kafka cluster, as MirrorMaker 2 does.",
-  check: (context) => (context.config.enabled ? wrongSource(context) : []),
-  tasks: (_, tasksMax) => partsOf(tasksMax),
+  check: (context) => (context.config.enabled ? validateSourceCluster(context) : []),
+  tasks: (_, tasksMax) => splitIntoTasks(tasksMax),
   async *read(context) {
     if (!context.config.enabled) return;
-    await using other = await reachedSource(context);
+    await using other = await connectToSourceCluster(context);
     yield* new TopicMirror(context, other).run();
   },
 });
@@ -43,12 +43,12 @@ export const mirrorCheckpoint: SourceConnector = source({
   rules: rulesFor(groupConfig),
   copiesBytes,
   doc: "Translates the offsets of another cluster's groups, for topics that MirrorSourceConnector copies.",
-  check: (context) => (context.config.enabled ? wrongSource(context) : []),
-  tasks: (_, tasksMax) => partsOf(tasksMax),
+  check: (context) => (context.config.enabled ? validateSourceCluster(context) : []),
+  tasks: (_, tasksMax) => splitIntoTasks(tasksMax),
   async *read(context) {
     const { config } = context;
     if (!config.enabled || !config["emit.checkpoints.enabled"]) return;
-    await using other = await reachedSource(context);
+    await using other = await connectToSourceCluster(context);
     yield* new GroupMirror(context, other).run();
   },
 });
@@ -67,7 +67,7 @@ export const mirrorHeartbeat: SourceConnector = source({
   doc: "Writes heartbeats, by which others see that MirrorMaker 2 works.",
   async *read({ config, kafka, logger, clock, signal, sleep }) {
     if (!config["emit.heartbeats.enabled"]) return;
-    await createOwnTopic(kafka, logger, heartbeatsTopic, config["heartbeats.topic.replication.factor"]);
+    await createInternalTopic(kafka, logger, heartbeatsTopic, config["heartbeats.topic.replication.factor"]);
     const [from, to] = [config["source.cluster.alias"], config["target.cluster.alias"]];
     while (!signal.aborted) {
       await sleep(Math.max(config["emit.heartbeats.interval.seconds"] * 1000, 100));
@@ -83,7 +83,7 @@ export const mirrorHeartbeat: SourceConnector = source({
 });
 
 /** Someone who moves to another cluster wants to see new topics and offsets soon, and the same names. */
-const usual: Readonly<Record<string, SettingDefinition["default"]>> = {
+const defaults: Readonly<Record<string, SettingDefinition["default"]>> = {
   "replication.policy.class": "IdentityReplicationPolicy",
   "replication.factor": -1,
   "heartbeats.replication.enabled": false,
@@ -103,7 +103,7 @@ const mirrorConfig = Object.fromEntries(
   Object.entries<SettingDefinition>(bothConfig as never).map(([name, definition]) => {
     // The connector's name is the alias.
     if (name === "source.cluster.alias") return [name, { ...definition, optional: true }];
-    return [name, Object.hasOwn(usual, name) ? { ...definition, default: usual[name] } : definition];
+    return [name, Object.hasOwn(defaults, name) ? { ...definition, default: defaults[name] } : definition];
   }),
 ) as unknown as BothConfig;
 
@@ -112,8 +112,8 @@ export const mirror: SourceConnector = source({
   rules: rulesFor(mirrorConfig),
   copiesBytes,
   doc: "Copies the topics and groups of another Kafka cluster under the same names.",
-  check: (context) => wrongSource(context as unknown as SourceContext<BothConfig>),
-  tasks: (_, tasksMax) => partsOf(tasksMax),
+  check: (context) => validateSourceCluster(context as unknown as SourceContext<BothConfig>),
+  tasks: (_, tasksMax) => splitIntoTasks(tasksMax),
   async *read(given) {
     const context = given as unknown as SourceContext<BothConfig>;
     const alias = context.config["source.cluster.alias"] ?? context.name;
@@ -126,12 +126,12 @@ export const mirror: SourceConnector = source({
     ended.catch(() => {});
     const sleep = (delayMs: number): Promise<void> => Promise.race([context.sleep(delayMs), ended]);
     const both = { ...context, signal, sleep, config: { ...context.config, "source.cluster.alias": alias } };
-    await using other = await reachedSource(both);
+    await using other = await connectToSourceCluster(both);
     const move = {
-      isGroupSelected: selection(context.config.groups, context.config["groups.exclude"]),
+      isGroupSelected: nameFilter(context.config.groups, context.config["groups.exclude"]),
       copiesHeartbeats: context.config["heartbeats.replication.enabled"],
     };
-    const merged = new Merged<SourceBatch>();
+    const merged = new MergedSources<SourceBatch>();
     merged.add(new TopicMirror(both, other, move).run());
     merged.add(new GroupMirror(both, other, move).run());
     try {

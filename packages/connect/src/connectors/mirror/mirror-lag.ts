@@ -4,7 +4,7 @@
  */
 import type { Kafka } from "@samsa/client";
 import { reasonOf } from "../../connect-error.ts";
-import { type CopiedPartition, nameOf } from "./copied-partitions.ts";
+import { type MirroredPartition, partitionName } from "./mirrored-partitions.ts";
 
 export const lagIntervalMs = 2000;
 const requestTimeoutMs = 5000;
@@ -23,11 +23,11 @@ export class MirrorLag {
   }
 
   /** Returns null if the lag is unknown. */
-  recordsBehind(partitions: Iterable<CopiedPartition>): number | null {
+  recordsBehind(partitions: Iterable<MirroredPartition>): number | null {
     if (this.problem !== undefined) return null;
     let records = 0;
     for (const { state, position } of partitions) {
-      const end = this.#ends.get(nameOf(state));
+      const end = this.#ends.get(partitionName(state));
       if (end === undefined) return null;
       records += Math.max(0, Math.max(end, state.highWatermark) - position.next);
     }
@@ -35,7 +35,7 @@ export class MirrorLag {
   }
 
   /** Rejects if the source has been unreachable for `outageMsMax`. */
-  async refresh(partitions: readonly CopiedPartition[]): Promise<void> {
+  async refresh(partitions: readonly MirroredPartition[]): Promise<void> {
     const { clock } = this.#source.cluster.world;
     const sinceMs = this.#failingSinceMs ?? clock.monotonicMs();
     try {
@@ -48,7 +48,7 @@ export class MirrorLag {
     }
   }
 
-  async #requestEnds(partitions: readonly CopiedPartition[]): Promise<void> {
+  async #requestEnds(partitions: readonly MirroredPartition[]): Promise<void> {
     const { cluster, topics, records } = this.#source.admin();
     const options = { timeoutMs: requestTimeoutMs };
     const names = [...new Set(partitions.map(({ state }) => state.topic))];
@@ -61,14 +61,14 @@ export class MirrorLag {
         found?.error === undefined
           ? partition >= (found?.partitions.length ?? 0)
           : found.error.code === "UNKNOWN_TOPIC_OR_PARTITION";
-      if (isDeleted) ends.set(nameOf({ topic, partition }), 0);
+      if (isDeleted) ends.set(partitionName({ topic, partition }), 0);
       return isDeleted ? [] : [{ topic, partition }];
     });
     let problem: string | undefined;
     try {
       for (const found of await records.offsets(existing, "latest", options)) {
-        if (found.error === undefined) ends.set(nameOf(found), found.offset);
-        else problem ??= `${nameOf(found)} is unavailable in the source cluster: ${found.error.message}`;
+        if (found.error === undefined) ends.set(partitionName(found), found.offset);
+        else problem ??= `${partitionName(found)} is unavailable in the source cluster: ${found.error.message}`;
       }
     } catch (error) {
       // The cluster responds, so the other partitions are still copied.

@@ -1,5 +1,5 @@
 /** The records of MirrorMaker 2's own topics, in Kafka's binary types. */
-import { wrongPattern } from "../../transforms/patterns.ts";
+import { patternError } from "../../transforms/patterns.ts";
 
 interface TopicPartition {
   readonly topic: string;
@@ -48,12 +48,12 @@ export function offsetSyncRecord(sync: OffsetSync): BinaryRecord {
 export function readOffsetSync({ key, value }: BinaryRecord): OffsetSync {
   const keys = new Reader(key);
   const values = new Reader(value);
-  const place = { topic: keys.text(), partition: keys.int32() };
+  const location = { topic: keys.text(), partition: keys.int32() };
   const upstream = values.int64();
   const downstream = values.int64();
   const since = values.isAtEnd ? upstream : values.int64();
   const id = (): string | undefined => (values.isAtEnd ? undefined : values.text() || undefined);
-  return { ...place, upstream, downstream, since, topicId: id(), targetTopicId: id() };
+  return { ...location, upstream, downstream, since, topicId: id(), targetTopicId: id() };
 }
 
 export function checkpointRecord(checkpoint: Checkpoint): BinaryRecord {
@@ -68,13 +68,13 @@ export function checkpointRecord(checkpoint: Checkpoint): BinaryRecord {
 export function readCheckpoint({ key, value }: BinaryRecord): Checkpoint {
   const keys = new Reader(key);
   const values = new Reader(value);
-  const place = { group: keys.text(), topic: keys.text(), partition: keys.int32() };
+  const location = { group: keys.text(), topic: keys.text(), partition: keys.int32() };
   values.checkVersion();
-  return { ...place, upstream: values.int64(), downstream: values.int64(), metadata: values.text() };
+  return { ...location, upstream: values.int64(), downstream: values.int64(), metadata: values.text() };
 }
 
 /** A connector that copies topics from a cluster under the same names. */
-export interface Hop {
+export interface MirrorHop {
   readonly cluster: string;
   readonly connector: string;
   /** Its settings `topics` and `topics.exclude`. */
@@ -87,7 +87,7 @@ export interface Heartbeat {
   readonly target: string;
   readonly timestampMs: number;
   /** The chain of copies that ends at `target`. It follows the fields that MirrorMaker 2 reads, as JSON. */
-  readonly route?: readonly Hop[];
+  readonly route?: readonly MirrorHop[];
 }
 
 export function heartbeatRecord({ source, target, timestampMs, route }: Heartbeat): BinaryRecord {
@@ -101,18 +101,18 @@ export function heartbeatRecord({ source, target, timestampMs, route }: Heartbea
 export function readHeartbeat({ key, value }: BinaryRecord): Heartbeat {
   const keys = new Reader(key);
   const values = new Reader(value);
-  const place = { source: keys.text(), target: keys.text() };
+  const location = { source: keys.text(), target: keys.text() };
   values.checkVersion();
-  const heartbeat = { ...place, timestampMs: values.int64() };
+  const heartbeat = { ...location, timestampMs: values.int64() };
   if (values.isAtEnd) return heartbeat;
   const route: unknown = JSON.parse(values.rest());
   if (!Array.isArray(route) || !route.every(isHop)) throw new Error("the route is invalid");
   return { ...heartbeat, route };
 }
 
-function isHop(hop: Partial<Record<keyof Hop, unknown>> | null): hop is Hop {
+function isHop(hop: Partial<Record<keyof MirrorHop, unknown>> | null): hop is MirrorHop {
   const arePatterns = (list: unknown): boolean =>
-    Array.isArray(list) && list.every((each) => typeof each === "string" && wrongPattern(each) === undefined);
+    Array.isArray(list) && list.every((each) => typeof each === "string" && patternError(each) === undefined);
   const hasNames = typeof hop?.cluster === "string" && typeof hop.connector === "string";
   return hasNames && arePatterns(hop.topics) && arePatterns(hop.exclude);
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { startNode } from "samsa";
 import { openTestWorker, until } from "../../testing/open-worker.ts";
-import { openTwoClusters, quickMirror, type TwoClusters } from "../../testing/two-clusters.ts";
+import { fastMirrorSettings, openTwoClusters, type TwoClusters } from "../../testing/two-clusters.ts";
 
 let clusters: TwoClusters;
 before(async () => {
@@ -144,7 +144,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     const [first, second, third] = workers;
     assert.ok(first !== undefined && second !== undefined && third !== undefined);
     const from = (index: number, topics: string) => ({
-      ...quickMirror,
+      ...fastMirrorSettings,
       "source.cluster.bootstrap.servers": nodes[index]?.bootstrapServers ?? "",
       topics,
     });

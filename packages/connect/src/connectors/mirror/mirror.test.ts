@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { type ConsumedRecord, Kafka, silentLogger } from "@samsa/client";
 import { type RunningNode, startNode } from "samsa";
 import { openTestWorker, type TestWorker } from "../../testing/open-worker.ts";
-import { quickMirror } from "../../testing/two-clusters.ts";
+import { fastMirrorSettings } from "../../testing/two-clusters.ts";
 
 let old: RunningNode;
 let target: RunningNode;
@@ -44,7 +44,7 @@ test("mirrored records keep partition, key, headers, value and timestamp; new pa
   await opened.worker.configure("moved", {
     "source.cluster.bootstrap.servers": old.bootstrapServers,
     "tasks.max": "2",
-    ...quickMirror,
+    ...fastMirrorSettings,
   });
   const [first, second] = await copied("orders", 2);
   assert.deepEqual(
@@ -113,7 +113,7 @@ test("topics mirrored under the same name are not mirrored back until the first 
   await using back = await openTestWorker(old.bootstrapServers);
   await back.worker.configure("back", {
     "source.cluster.bootstrap.servers": target.bootstrapServers,
-    ...quickMirror,
+    ...fastMirrorSettings,
   });
   await back.reaches("back", "RESTARTING", 0);
   assert.match(back.worker.storage.statuses.tasks("back").get(0)?.trace ?? "", /copy every record again and again/);

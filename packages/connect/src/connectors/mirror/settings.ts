@@ -1,22 +1,23 @@
 /** The settings of the connectors. Names, meanings and defaults are those of MirrorMaker 2. */
 import type { SettingDefinitions, SettingRules, Settings } from "../../connector/index.ts";
-import { patternOf, wrongPattern } from "../../transforms/patterns.ts";
+import { patternError, patternOf } from "../../transforms/patterns.ts";
 import { connectionRules, connectionSettings } from "./connection-settings.ts";
 import { ReplicationPolicy } from "./replication-policy.ts";
 
 const policies = ["DefaultReplicationPolicy", "IdentityReplicationPolicy"] as const;
 
-const wrongPatterns = (patterns: readonly string[]) => patterns.map(wrongPattern).find((wrong) => wrong !== undefined);
+const wrongPatterns = (patterns: readonly string[]) => patterns.map(patternError).find((wrong) => wrong !== undefined);
 
-const patterns = (usual: readonly string[], importance: "high" | "medium", doc: string) =>
-  ({ type: "list", default: usual, importance, group: "Selection", doc, check: wrongPatterns }) as const;
-const flag = (usual: boolean, doc: string) => ({ type: "boolean", default: usual, importance: "low", doc }) as const;
-const seconds = (usual: number, doc: string) =>
-  ({ type: "long", default: usual, min: 0, importance: "low", doc: `${doc}, in seconds.` }) as const;
-const replicas = (usual: number, doc: string) =>
+const patterns = (defaultValue: readonly string[], importance: "high" | "medium", doc: string) =>
+  ({ type: "list", default: defaultValue, importance, group: "Selection", doc, check: wrongPatterns }) as const;
+const flag = (defaultValue: boolean, doc: string) =>
+  ({ type: "boolean", default: defaultValue, importance: "low", doc }) as const;
+const seconds = (defaultValue: number, doc: string) =>
+  ({ type: "long", default: defaultValue, min: 0, importance: "low", doc: `${doc}, in seconds.` }) as const;
+const replicas = (defaultValue: number, doc: string) =>
   ({
     type: "int",
-    default: usual,
+    default: defaultValue,
     importance: "low",
     doc: `The replicas of ${doc}; fewer if there are fewer brokers.`,
   }) as const;
@@ -198,12 +199,12 @@ export type FlowSettings = Settings<typeof flowSettings>;
 export type TopicSettings = FlowSettings & Settings<typeof topicSettings>;
 
 /** What only the connector `mirror` has, which prepares the move of applications to the target. */
-export interface Move {
+export interface MigrationOptions {
   readonly isGroupSelected: (group: string) => boolean;
   readonly copiesHeartbeats: boolean;
 }
 
-export function policyOf(config: FlowSettings, move: Move | undefined): ReplicationPolicy {
+export function policyOf(config: FlowSettings, move: MigrationOptions | undefined): ReplicationPolicy {
   const separator = config["replication.policy.separator"];
   return new ReplicationPolicy({
     keepsNames: lastName(config["replication.policy.class"]) === "IdentityReplicationPolicy",
@@ -215,7 +216,7 @@ export function policyOf(config: FlowSettings, move: Move | undefined): Replicat
   });
 }
 
-export function selection(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
+export function nameFilter(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
   const [included, excluded] = [include, exclude].map((expressions) => expressions.map(patternOf));
   return (name) =>
     included?.some((pattern) => pattern.matches(name)) === true &&

@@ -1,8 +1,9 @@
 /** The other cluster, and what both connectors must know about the two. */
-import { messageOf } from "@samsa/env";
+
 import { Kafka } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import { reasonOf } from "../../connect-error.ts";
-import type { ConnectorContext, SettingDefinitions, SettingMistake } from "../../connector/index.ts";
+import type { ConnectorContext, SettingDefinitions, SettingError } from "../../connector/index.ts";
 import { type ConnectionSettings, connectionOf } from "./connection-settings.ts";
 
 type Context = Pick<ConnectorContext<SettingDefinitions>, "kafka" | "logger"> & { readonly config: ConnectionSettings };
@@ -15,7 +16,7 @@ function sourceCluster({ kafka, logger, config }: Context): Kafka {
 }
 
 /** Rejects soon if the cluster cannot be reached, so that the status shows it. */
-export async function reachedSource(context: Context): Promise<Kafka> {
+export async function connectToSourceCluster(context: Context): Promise<Kafka> {
   const source = sourceCluster(context);
   try {
     await source.admin().cluster.describe({ timeoutMs: connectMsMax });
@@ -27,7 +28,7 @@ export async function reachedSource(context: Context): Promise<Kafka> {
 }
 
 /** For `check`: whether the cluster can be reached, and is another one than the worker's. */
-export async function wrongSource(context: Context): Promise<readonly SettingMistake[]> {
+export async function validateSourceCluster(context: Context): Promise<readonly SettingError[]> {
   const setting = "source.cluster.bootstrap.servers";
   const source = sourceCluster(context);
   try {

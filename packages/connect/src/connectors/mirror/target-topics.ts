@@ -2,9 +2,9 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 import { reasonOf } from "../../connect-error.ts";
-import { createTopic, knownId } from "./own-topics.ts";
+import { createTopic, nonZeroTopicId } from "./internal-topics.ts";
 import type { ReplicationPolicy } from "./replication-policy.ts";
-import { selection, type TopicSettings } from "./settings.ts";
+import { nameFilter, type TopicSettings } from "./settings.ts";
 
 const sizeSetting = "max.message.bytes";
 /** More than the header of a batch and the fields of its only record. */
@@ -51,7 +51,7 @@ export class TargetTopics {
 
   constructor(options: TargetTopicsOptions) {
     this.#options = options;
-    this.#isCopied = selection([".*"], options.config["config.properties.exclude"]);
+    this.#isCopied = nameFilter([".*"], options.config["config.properties.exclude"]);
   }
 
   /** Returns the id that a topic of the target had at the last `require`. */
@@ -83,7 +83,7 @@ export class TargetTopics {
   /** Returns the number of partitions by topic. */
   async #list(): Promise<ReadonlyMap<string, number>> {
     const topics = await this.#options.target.admin().topics.list();
-    this.#ids = new Map(topics.map(({ name, id }) => [name, knownId(id)]));
+    this.#ids = new Map(topics.map(({ name, id }) => [name, nonZeroTopicId(id)]));
     this.#allowedBytes.clear();
     return new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
   }
@@ -95,17 +95,17 @@ export class TargetTopics {
     const names = topics.map(({ name }) => ({ type: "topic", name: policy.remoteTopic(name) }) as const);
     const present = await configs.describe(names);
     const changes = topics.flatMap(({ name: topic }, index) => {
-      const wanted = settings.get(topic);
+      const requested = settings.get(topic);
       const there = present[index];
-      if (wanted === undefined || there === undefined || there.error !== undefined) return [];
+      if (requested === undefined || there === undefined || there.error !== undefined) return [];
       const own = new Map(
         there.configs.filter(({ source }) => source === "DYNAMIC_TOPIC_CONFIG").map(({ name, value }) => [name, value]),
       );
       // The size limit is never lowered, because records that are still to be copied may need it.
-      const set = Object.entries(wanted.set).filter(([name, value]) =>
+      const set = Object.entries(requested.set).filter(([name, value]) =>
         name === sizeSetting ? Number(value) > Number(own.get(name) ?? 0) : own.get(name) !== value,
       );
-      const remove = wanted.remove.filter((name) => own.has(name) && name !== sizeSetting);
+      const remove = requested.remove.filter((name) => own.has(name) && name !== sizeSetting);
       if (set.length === 0 && remove.length === 0) return [];
       return [{ type: "topic", name: policy.remoteTopic(topic), set: Object.fromEntries(set), remove } as const];
     });

@@ -8,14 +8,14 @@ import type { RawRecord } from "@samsa/client/internals";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
 import { AclMirror } from "./acls/acl-mirror.ts";
 import { headerCopier } from "./copied-headers.ts";
-import { type CopiedPartition, CopiedPartitions } from "./copied-partitions.ts";
-import { CopiedRuns } from "./groups/copied-runs.ts";
+import { MirrorCycleGuard } from "./cycle-guard.ts";
+import { MirroredRanges } from "./groups/mirrored-ranges.ts";
+import { createInternalTopic, nonZeroTopicId } from "./internal-topics.ts";
 import { lagIntervalMs, MirrorLag } from "./mirror-lag.ts";
-import { OneDirection } from "./one-direction.ts";
-import { createOwnTopic, knownId } from "./own-topics.ts";
+import { type MirroredPartition, MirroredPartitions } from "./mirrored-partitions.ts";
 import { periodically } from "./periodically.ts";
 import { heartbeatsTopic, type ReplicationPolicy } from "./replication-policy.ts";
-import { type flowSettings, type Move, policyOf, selection, type topicSettings } from "./settings.ts";
+import { type flowSettings, type MigrationOptions, nameFilter, policyOf, type topicSettings } from "./settings.ts";
 import { type SourceTopic, TargetTopics } from "./target-topics.ts";
 
 /** The topics of Connect workers and SQL servers. */
@@ -29,13 +29,13 @@ type Context = SourceContext<typeof flowSettings & typeof topicSettings>;
 export class TopicMirror {
   readonly #context: Context;
   readonly #source: Kafka;
-  readonly #move: Move | undefined;
+  readonly #move: MigrationOptions | undefined;
   readonly #policy: ReplicationPolicy;
   readonly #targets: TargetTopics;
   readonly #isSelected: (topic: string) => boolean;
-  readonly #partitions: CopiedPartitions;
+  readonly #partitions: MirroredPartitions;
   readonly #lag: MirrorLag;
-  readonly #direction: OneDirection | undefined;
+  readonly #direction: MirrorCycleGuard | undefined;
   readonly #problems: Record<"uncreated" | "excluded" | "acls" | "lost", readonly string[]> = {
     uncreated: [],
     excluded: [],
@@ -47,24 +47,31 @@ export class TopicMirror {
   #topics: readonly SourceTopic[] = [];
   /** The topics when the task started. All records of later ones are new. */
   #firstTopics: ReadonlyMap<string, SourceTopic> | undefined;
-  #runs: CopiedRuns | undefined;
+  #runs: MirroredRanges | undefined;
   #isYielding = false;
   #failure: { readonly error: unknown } | undefined;
   #wake = (): void => {};
 
-  constructor(context: Context, source: Kafka, move?: Move) {
+  constructor(context: Context, source: Kafka, move?: MigrationOptions) {
     const { config, kafka: target, logger, sleep } = context;
     this.#context = context;
     this.#source = source;
     this.#move = move;
     this.#policy = policyOf(config, move);
     this.#targets = new TargetTopics({ source, target, config, policy: this.#policy, logger, sleep });
-    this.#isSelected = selection(config.topics, config["topics.exclude"]);
+    this.#isSelected = nameFilter(config.topics, config["topics.exclude"]);
     this.#lag = new MirrorLag(source);
     const failed = this.#fail;
-    this.#partitions = new CopiedPartitions({ context, source, changed: () => this.#wake(), lost: this.#lost, failed });
+    this.#partitions = new MirroredPartitions({
+      context,
+      source,
+      changed: () => this.#wake(),
+      lost: this.#lost,
+      failed,
+    });
     const selected = { topics: config.topics, exclude: config["topics.exclude"] };
-    if (this.#policy.keepsNames) this.#direction = new OneDirection({ ...context, source, target, selected, failed });
+    if (this.#policy.keepsNames)
+      this.#direction = new MirrorCycleGuard({ ...context, source, target, selected, failed });
   }
 
   async *run(): AsyncGenerator<SourceBatch, void, undefined> {
@@ -116,7 +123,7 @@ export class TopicMirror {
 
   async #copiesOf(
     records: readonly RawRecord[],
-    { state: { topic, partition } }: CopiedPartition,
+    { state: { topic, partition } }: MirroredPartition,
     topicId: string | undefined,
   ): Promise<SourceRecord[]> {
     const remoteTopic = this.#policy.remoteTopic(topic);
@@ -156,9 +163,9 @@ export class TopicMirror {
     const isAtSource = config["offset-syncs.topic.location"].toLowerCase() === "source";
     const kafka = isAtSource ? this.#source : target;
     const topic = this.#policy.offsetSyncsTopic(config[isAtSource ? "target.cluster.alias" : "source.cluster.alias"]);
-    await createOwnTopic(kafka, logger, topic, config["offset-syncs.topic.replication.factor"]);
+    await createInternalTopic(kafka, logger, topic, config["offset-syncs.topic.replication.factor"]);
     const lengthMax = Math.max(1, config["offset.lag.max"]);
-    this.#runs = new CopiedRuns({ producer: kafka.producer(), logger, topic, lengthMax });
+    this.#runs = new MirroredRanges({ producer: kafka.producer(), logger, topic, lengthMax });
   }
 
   #follow(): void {
@@ -214,7 +221,7 @@ export class TopicMirror {
       .filter(({ name }) => this.#context.config.topics.includes(name) && !this.#policy.isHeartbeats(name))
       .map(({ name }) => `${name} is in topics, and is not copied: it is internal, or matches topics.exclude.`);
     const copied = byUse.get(true) ?? [];
-    return copied.map(({ name, id, partitions }) => ({ name, id: knownId(id), partitions: partitions.length }));
+    return copied.map(({ name, id, partitions }) => ({ name, id: nonZeroTopicId(id), partitions: partitions.length }));
   }
 
   async #refresh(): Promise<void> {

@@ -67,17 +67,17 @@ const firstOf = (value: unknown): unknown =>
  * Returns the value in the form that the field's mapping reads. A field that an earlier record has made a number or text
  * keeps getting what it got. Throws RecordRefused.
  */
-export function searchable(value: unknown, type: Type | undefined, mapping: unknown, path: string): unknown {
+export function toSearchableValue(value: unknown, type: Type | undefined, mapping: unknown, path: string): unknown {
   if (type === undefined || !isPlainObject(mapping)) return value;
   if (type.kind === "list" && Array.isArray(value))
-    return value.map((item, index) => searchable(item, type.items, mapping, `${path}[${index}]`));
+    return value.map((item, index) => toSearchableValue(item, type.items, mapping, `${path}[${index}]`));
   if (type.kind === "struct" && isPlainObject(value) && isPlainObject(mapping.properties)) {
     const { properties } = mapping;
     const typeOf = (name: string): Type | undefined => type.fields.find((field) => field.name === name)?.type;
     return Object.fromEntries(
       Object.entries(value).map(([name, each]) => [
         name,
-        searchable(each, typeOf(name), properties[name], `${path}.${name}`),
+        toSearchableValue(each, typeOf(name), properties[name], `${path}.${name}`),
       ]),
     );
   }

@@ -7,7 +7,7 @@
  */
 import { placeholderTest, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import { wrongWebUrl } from "../http/web-target.ts";
+import { httpUrlError } from "../http/http-endpoint.ts";
 import {
   hasMergedTables,
   mergedTables,
@@ -27,7 +27,7 @@ import {
   readAll,
   rowWrites,
 } from "../row-names/row-writes.ts";
-import { formatted } from "../row-names/table-names.ts";
+import { formatTableName } from "../row-names/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
 import { warnOnce } from "../warn-once.ts";
 import type { BulkAction } from "./bulk-items.ts";
@@ -40,7 +40,7 @@ const definitions = {
     type: "password",
     importance: "high",
     doc: "The server, as https://user:password@host:9200",
-    check: wrongWebUrl,
+    check: httpUrlError,
   },
   "ssl.truststore.certificates": trustedCertificates,
   "index.format": {
@@ -242,7 +242,7 @@ class SearchWriter {
   }
 
   #indexOf(change: RowChange): SearchIndex {
-    const name = indexName(formatted(this.#context.config["index.format"], change));
+    const name = indexName(formatTableName(this.#context.config["index.format"], change));
     const index = this.#indexes.get(name) ?? new SearchIndex(name, this.#api, this.#context);
     this.#indexes.set(name, index);
     return index;

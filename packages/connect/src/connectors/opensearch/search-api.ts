@@ -2,7 +2,7 @@
 import type { HttpResponse } from "@samsa/env";
 import { parseExactJson } from "@samsa/values";
 import { type ConnectorContext, RecordRefused, type SettingDefinitions } from "../../connector/index.ts";
-import { requestTimeoutMs, type WebTarget, webTargetOf } from "../http/web-target.ts";
+import { type HttpEndpoint, httpEndpointOf, requestTimeoutMs } from "../http/http-endpoint.ts";
 import type { Fields } from "../row-names/row-writes.ts";
 import { type BulkAction, type BulkResult, bulkResults } from "./bulk-items.ts";
 
@@ -50,12 +50,12 @@ const redirects: ReadonlySet<number> = new Set([301, 302, 307, 308]);
 const redirectsMax = 20;
 
 export class SearchApi {
-  readonly #target: WebTarget;
+  readonly #target: HttpEndpoint;
   readonly #ca: string | undefined;
   readonly #context: Context;
 
   constructor(url: string, ca: string | undefined, context: Context) {
-    this.#target = webTargetOf(url.endsWith("/") ? url : `${url}/`);
+    this.#target = httpEndpointOf(url.endsWith("/") ? url : `${url}/`);
     this.#ca = ca;
     this.#context = context;
   }

@@ -10,7 +10,7 @@
 import { fieldOf } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { Fields, RowWrite } from "../row-names/row-writes.ts";
-import { fieldType, searchable } from "./field-types.ts";
+import { fieldType, toSearchableValue } from "./field-types.ts";
 import type { Mapping, SearchApi } from "./search-api.ts";
 
 type Context = Pick<SinkContext<SettingDefinitions>, "logger" | "kafka" | "clock">;
@@ -124,7 +124,7 @@ export class SearchIndex {
     if (document === undefined) return undefined;
     const entries = Object.entries(document).map(([field, value]) => [
       field,
-      searchable(value, row?.get(field)?.type, this.#fields.get(field), field),
+      toSearchableValue(value, row?.get(field)?.type, this.#fields.get(field), field),
     ]);
     return Object.fromEntries(entries);
   }

@@ -5,7 +5,7 @@ import { quotedName, quotedTable, type TableName, tableText } from "../postgresq
 import type { RowChange } from "../row-changes/row-change.ts";
 import { columnTypeOf, isTypeText } from "./column-type.ts";
 import { type ColumnType, sqlValue } from "./sql-value.ts";
-import { fits, widerType } from "./widening.ts";
+import { fitsColumnType, widerType } from "./widening.ts";
 
 export interface TableOptions {
   /** Whether a value stands for a large one that did not change. */
@@ -51,7 +51,7 @@ export async function readColumns(sql: TransactionSql, table: TableName): Promis
  * Returns whether the table was created or altered. Throws RecordRefused if that is needed but not allowed.
  * `mayHaveKey`: whether a new table gets the key of the records as its primary key.
  */
-export async function evolve(
+export async function evolveTable(
   sql: TransactionSql,
   { table, columns, options }: { readonly table: TableName; readonly columns: Columns; readonly options: TableOptions },
   changes: readonly RowChange[],
@@ -72,7 +72,11 @@ export async function evolve(
         added.set(name, first === undefined || first === type ? type : (widerType(first, type) ?? first));
       } else if (column.typeText !== type) {
         const wider = widerType(widened.get(name) ?? column.typeText, type);
-        if (wider === undefined || wider === column.typeText || fits(sqlValue(value, column, name), column.typeText))
+        if (
+          wider === undefined ||
+          wider === column.typeText ||
+          fitsColumnType(sqlValue(value, column, name), column.typeText)
+        )
           continue;
         widened.set(name, wider);
       } else continue;

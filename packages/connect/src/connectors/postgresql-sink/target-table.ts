@@ -7,7 +7,7 @@ import { plainKeyColumn, type Row, type RowChange, withKeyColumns } from "../row
 import { missingValues } from "../row-changes/row-settings.ts";
 import { RowStatements } from "./row-statements.ts";
 import { sqlValue } from "./sql-value.ts";
-import { type Columns, evolve, readColumns, type TableOptions } from "./target-columns.ts";
+import { type Columns, evolveTable, readColumns, type TableOptions } from "./target-columns.ts";
 
 export class TargetTable {
   readonly name: TableName;
@@ -27,7 +27,7 @@ export class TargetTable {
     if (this.#columns.size === 0) await this.#read(sql);
     const { changes, mayHaveKey } = await this.#withKeys(given);
     const table = { table: this.name, columns: this.#columns, options: this.#options };
-    if (await evolve(sql, table, changes, mayHaveKey)) await this.#read(sql);
+    if (await evolveTable(sql, table, changes, mayHaveKey)) await this.#read(sql);
     // There were only deletions for a table that does not exist.
     if (this.#columns.size === 0) return;
     const statements = new RowStatements(sql, this.name, this.#columns);

@@ -56,8 +56,8 @@ export function widerType(first: string, second: string): string | undefined {
 }
 
 /** Whether the column stores the value unchanged. `value`: a result of `sqlValue`. */
-export function fits(value: unknown, type: string): boolean {
-  if (Array.isArray(value)) return value.every((item) => fits(item, type));
+export function fitsColumnType(value: unknown, type: string): boolean {
+  if (Array.isArray(value)) return value.every((item) => fitsColumnType(item, type));
   if (typeof value !== "string" && typeof value !== "number") return true;
   const text = String(value);
   const { name, size, scale } = parsed(type);

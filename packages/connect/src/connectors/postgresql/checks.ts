@@ -1,5 +1,5 @@
 /** Looks for what would make the connector fail or lose changes, and names the statement that cures it. */
-import type { SettingMistake } from "../../connector/index.ts";
+import type { SettingError } from "../../connector/index.ts";
 import { listTables, quotedName, type TableState } from "./catalog/table-catalog.ts";
 import type { Database } from "./connections/database.ts";
 import { Publication } from "./replication/publication.ts";
@@ -25,7 +25,7 @@ const oldestVersion = 130_000;
 /** On Amazon RDS and Aurora, these roles replace the attribute REPLICATION. */
 const replicationRoles = ["rds_replication", "rds_superuser", "rdsadmin", "rdsrepladmin"];
 
-export async function findMistakes(database: Database, settings: PostgresSettings): Promise<SettingMistake[]> {
+export async function validateSettings(database: Database, settings: PostgresSettings): Promise<SettingError[]> {
   const [server] = await database.query<ServerState>(
     `SELECT current_setting('server_version_num')::int AS version, current_setting('wal_level') AS "walLevel",
             current_user::text AS user, current_database()::text AS database,
@@ -40,7 +40,7 @@ export async function findMistakes(database: Database, settings: PostgresSetting
   );
   if (server === undefined) return [];
   // The catalogue of older servers lacks columns that are read below.
-  if (server.version < oldestVersion) return mistakesOfServer(server, true);
+  if (server.version < oldestVersion) return serverErrorsOf(server, true);
   const isRead = isTableRead(settings);
   const tables = (await listTables(database)).filter(isRead);
   const publication = new Publication(database, settings["publication.name"]);
@@ -48,7 +48,7 @@ export async function findMistakes(database: Database, settings: PostgresSetting
   const publicationExists = published !== undefined;
   const slot = await new Slot(database, settings["slot.name"]).state();
   return [
-    ...mistakesOfServer(server, slot !== undefined),
+    ...serverErrorsOf(server, slot !== undefined),
     ...(slot === undefined || (slot.database === server.database && slot.plugin === "pgoutput")
       ? []
       : [
@@ -73,14 +73,14 @@ export async function findMistakes(database: Database, settings: PostgresSetting
             message: `${server.user} may not create a publication: GRANT CREATE ON DATABASE ${quotedName(server.database)} TO ${quotedName(server.user)}`,
           },
         ]),
-    ...mistakesOfTables(tables, { settings, user: server.user, publication: published }),
+    ...tableErrorsOf(tables, { settings, user: server.user, publication: published }),
   ];
 }
 
 const userSetting = "database.user";
 const tablesSetting = "table.include.list";
 
-function mistakesOfServer(server: ServerState, hasSlot: boolean): SettingMistake[] {
+function serverErrorsOf(server: ServerState, hasSlot: boolean): SettingError[] {
   const { version, walLevel, user, mayReplicate, freeSlots, isStandby } = server;
   const hostSetting = "database.hostname";
   return [
@@ -111,9 +111,9 @@ function mistakesOfServer(server: ServerState, hasSlot: boolean): SettingMistake
   ];
 }
 
-function mistakesOfTables(tables: readonly TableState[], publisher: Publisher): SettingMistake[] {
+function tableErrorsOf(tables: readonly TableState[], publisher: Publisher): SettingError[] {
   const { settings, user, publication } = publisher;
-  const mistakes = (problemOf: (table: TableState) => string | undefined): SettingMistake[] => {
+  const errors = (problemOf: (table: TableState) => string | undefined): SettingError[] => {
     const found = tables.flatMap((table) => problemOf(table) ?? []);
     const more = found.length > listedMax ? [`${found.length - listedMax} more tables have the same error`] : [];
     return [...found.slice(0, listedMax), ...more].map((message) => ({ setting: tablesSetting, message }));
@@ -125,8 +125,8 @@ function mistakesOfTables(tables: readonly TableState[], publisher: Publisher): 
     publication?.of(table) === undefined && (isListed || !table.isOwned);
   return [
     ...(tables.length > 0 ? [] : [{ setting: tablesSetting, message: "no table matches" }]),
-    ...mistakes((table) => (table.isReadable && !mode.startsWith("initial") ? undefined : readProblem(table, user))),
-    ...mistakes((table) => (needsPublishing(table) ? publishProblem(table, publisher) : undefined)),
-    ...mistakes((table) => (publication?.of(table) === undefined ? identityProblem(table) : undefined)),
+    ...errors((table) => (table.isReadable && !mode.startsWith("initial") ? undefined : readProblem(table, user))),
+    ...errors((table) => (needsPublishing(table) ? publishProblem(table, publisher) : undefined)),
+    ...errors((table) => (publication?.of(table) === undefined ? identityProblem(table) : undefined)),
   ];
 }

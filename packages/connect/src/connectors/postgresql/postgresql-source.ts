@@ -1,6 +1,6 @@
 /** The connector `postgresql`: rows of a PostgreSQL database and all their changes, in Debezium's envelope. */
 import { type ConnectorContext, type SourceContext, source } from "../../connector/index.ts";
-import { findMistakes } from "./checks.ts";
+import { validateSettings } from "./checks.ts";
 import { type Address, withCertificates } from "./connections/address.ts";
 import { Database } from "./connections/database.ts";
 import { DatabaseReading } from "./reading/database-reading.ts";
@@ -17,7 +17,7 @@ export const postgresqlSource = (version: string) =>
     doc: "Reads the rows of a PostgreSQL database, then all their changes.",
     async check(context) {
       await using database = await Database.open(await addressIn(context), context.name);
-      return await findMistakes(database, context.config);
+      return await validateSettings(database, context.config);
     },
     async *read(context: SourceContext<typeof definitions>) {
       const address = await addressIn(context);

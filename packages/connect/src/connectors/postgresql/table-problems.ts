@@ -4,11 +4,11 @@ import { quotedName, quotedTable, type TableName, type TableState, tableText } f
 import type { PublicationState } from "./replication/publication.ts";
 import { addsTables, type PostgresSettings } from "./settings.ts";
 
-export const hiddenRows = (table: TableName, user: string): string =>
+export const rowSecurityProblem = (table: TableName, user: string): string =>
   `row-level security hides rows of ${tableText(table)} from ${user}: ALTER ROLE ${quotedName(user)} BYPASSRLS`;
 
 export function readProblem(table: TableState, user: string): string | undefined {
-  if (table.isReadable) return table.hidesRows ? hiddenRows(table, user) : undefined;
+  if (table.isReadable) return table.hidesRows ? rowSecurityProblem(table, user) : undefined;
   return `${user} may not read ${tableText(table)}: GRANT SELECT ON ${quotedTable(table)} TO ${quotedName(user)}, and USAGE on its schema`;
 }
 
@@ -19,7 +19,7 @@ export function identityProblem({ withoutIdentity: table }: TableState): string 
   );
 }
 
-export const unsentKey = (table: TableName): string =>
+export const unsentKeyProblem = (table: TableName): string =>
   `the replica identity of ${tableText(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quotedTable(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
 
 export interface Publisher {

@@ -8,12 +8,12 @@ import { hasMergedTables, mergedTables, type RowChange, rowChangeOf } from "../r
 import { missingValues, rowSettings } from "../row-changes/row-settings.ts";
 import { canCollide, sharedTable, tablesMerge } from "../row-names/collisions.ts";
 import { type Fields, type NamedChange, namedChanges, type RowWrite, rowWrites } from "../row-names/row-writes.ts";
-import { formatted } from "../row-names/table-names.ts";
+import { formatTableName } from "../row-names/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
 import { warnOnce } from "../warn-once.ts";
 import { KeyOwners, ownersKey, patternOf, prefixOf } from "./key-owners.ts";
 import { type Command, checkedReplies } from "./redis-replies.ts";
-import { rowsAmong } from "./stored-rows.ts";
+import { filterRowKeys } from "./stored-rows.ts";
 
 const definitions = {
   url: {
@@ -143,7 +143,7 @@ class RedisWriter {
 
   async #truncate(change: RowChange): Promise<void> {
     const { config, signal } = this.#context;
-    const keys = formatted(config["key.format"], change);
+    const keys = formatTableName(config["key.format"], change);
     const obstacle = await this.#obstacleTo(keys, change);
     if (obstacle !== undefined) {
       return this.#report(
@@ -154,7 +154,7 @@ class RedisWriter {
     for await (const found of this.#redis.scanStream({ match: patternOf(keys), count: scannedKeys })) {
       signal.throwIfAborted();
       const names = (found as string[]).filter((key) => key !== ownersKey);
-      const own = new Set(await rowsAmong(this.#redis, names, keys));
+      const own = new Set(await filterRowKeys(this.#redis, names, keys));
       kept ??= names.find((name) => !own.has(name));
       await this.#run(Array.from(own, (key) => ["del", key]));
     }
@@ -175,7 +175,7 @@ class RedisWriter {
     if (described?.partitions.length !== 1) return "the topic's partitions have no order among each other";
     // The first release did not store the topics of its keys.
     const isAlike = (topic: string): boolean =>
-      topic !== own && formatted(config["key.format"], { ...change, topic, source: undefined }) === keys;
+      topic !== own && formatTableName(config["key.format"], { ...change, topic, source: undefined }) === keys;
     const other =
       (await this.#owners.overlapping(keys, own)) ?? [...kafka.cluster.metadata.topics.keys()].find(isAlike);
     return other && `the topic ${other} may have such keys, too`;
@@ -183,7 +183,7 @@ class RedisWriter {
 
   async #claim(change: RowChange): Promise<void> {
     const { "key.format": format, "tables.merge": isMerged } = this.#context.config;
-    const keys = formatted(format, change);
+    const keys = formatTableName(format, change);
     const topic = change.record.originalTopic;
     const other = await this.#owners.claim(keys, topic);
     if (other !== undefined && canCollide(format, isMerged))
@@ -207,7 +207,7 @@ const tableOf = ({ topic, source, record }: RowChange): string =>
 function named(change: RowChange, format: string): NamedChange[] {
   const { key, record } = change;
   if (key === undefined) throw new RecordRefused(record, "the record has no key, and each row needs one");
-  return namedChanges(change, key, (text) => formatted(format, change, text));
+  return namedChanges(change, key, (text) => formatTableName(format, change, text));
 }
 
 /** In a hash, columns that are null have no field. */

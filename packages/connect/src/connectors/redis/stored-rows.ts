@@ -4,7 +4,7 @@ import type { Redis } from "ioredis";
 import { prefixOf } from "./key-owners.ts";
 
 /** Returns those of the names that have a row. `keys` are `key.format` with everything but the key replaced. */
-export async function rowsAmong(redis: Redis, names: readonly string[], keys: string): Promise<string[]> {
+export async function filterRowKeys(redis: Redis, names: readonly string[], keys: string): Promise<string[]> {
   const rows = await Promise.all(names.map((name) => storedAt(redis, name)));
   // SCAN can return a name again after its deletion.
   return names.filter((name, at) => rows[at] === null || isRow(name, rows[at], keys));

@@ -6,7 +6,7 @@
 import { isPlainObject, Misfit, type PlainObject, parseExactJson, printJson } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import type { Row, Value } from "./row-change.ts";
-import { namedType, orRefuse, typedText, withEra } from "./typed-text.ts";
+import { namedType, orRejectRecord, typedText, withEra } from "./typed-text.ts";
 
 export interface Document {
   /** What `printJson` writes. */
@@ -56,7 +56,7 @@ function parsed(text: string, path: string): unknown {
   try {
     return parseExactJson(text);
   } catch {
-    return orRefuse(new Misfit(text, "is not valid JSON"), path);
+    return orRejectRecord(new Misfit(text, "is not valid JSON"), path);
   }
 }
 

@@ -38,14 +38,14 @@ export function typedText(plain: unknown, declared: Type | undefined, path: stri
   if (type.kind === "decimal" || type.kind === "numeric") {
     const isBinary =
       typeof plain === "string" ? type.encoding === "bytes" : isPlainObject(plain) || Buffer.isBuffer(plain);
-    return isBinary ? textPrinter(type)(orRefuse(decoder(type)(plain), path)) : undefined;
+    return isBinary ? textPrinter(type)(orRejectRecord(decoder(type)(plain), path)) : undefined;
   }
   if (typeof plain === "string" || !(type.kind === "date" || "digits" in type)) return undefined;
   // PostgreSQL's times include the end of the day.
   if (type.kind === "time" && plain === 86_400 * 10 ** type.digits) return timeText(plain, type.digits);
   const value = decoder(type)(plain);
   if (value instanceof Misfit && /^-?infinity$/.test(String(value.original))) return String(value.original);
-  return isoText(orRefuse(value, path) as Integer, type);
+  return isoText(orRejectRecord(value, path) as Integer, type);
 }
 
 function isoText(value: Integer, type: DateType | TimeType): string {
@@ -61,7 +61,7 @@ export function withEra(text: string): string {
 }
 
 /** The worker finds the record by halving the batch. */
-export function orRefuse<Result>(result: Result | Misfit, path: string): Result {
+export function orRejectRecord<Result>(result: Result | Misfit, path: string): Result {
   if (result instanceof Misfit) throw new RecordRefused(undefined, result.within(path).message);
   return result;
 }

@@ -5,7 +5,7 @@ import { fieldOf, isPlainObject, parseExactJson, printJson } from "@samsa/values
 import { stringify } from "csv-stringify/sync";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
-import { safeCell } from "../files/safe-cell.ts";
+import { escapeCsvFormula } from "../files/safe-cell.ts";
 import { isCsv, type S3Settings } from "./settings.ts";
 
 export interface ObjectFormat {
@@ -19,12 +19,12 @@ export interface ObjectFormat {
 type Fields = Readonly<Record<string, unknown>>;
 
 export function objectFormatOf(config: S3Settings): ObjectFormat {
-  const wanted = config["format.output.fields"].map((name) => name.toLowerCase());
+  const requested = config["format.output.fields"].map((name) => name.toLowerCase());
   const isCompressed = config["s3.compression.type"].toLowerCase() === "gzip";
   const isTable = isCsv(config);
   const written = (record: SinkRecord): unknown => {
     const value = jsonOf(record.value);
-    if (wanted.join() === "value") return value;
+    if (requested.join() === "value") return value;
     const all: Fields = {
       key: jsonOf(record.key),
       value,
@@ -32,7 +32,7 @@ export function objectFormatOf(config: S3Settings): ObjectFormat {
       timestamp: Instant.ofEpochMilli(record.timestampMs).toString(),
       headers: record.headers.map((header) => ({ key: header.key, value: jsonOf(header) })),
     };
-    return Object.fromEntries(wanted.map((name) => [name, all[name]]));
+    return Object.fromEntries(requested.map((name) => [name, all[name]]));
   };
   return {
     suffix: `${isTable ? ".csv" : ".json"}${isCompressed ? ".gz" : ""}`,
@@ -56,11 +56,11 @@ function jsonOf({ schema, value }: SinkRecord["value"]): unknown {
 function tableOf(rows: readonly string[]): string {
   const all = rows.map((row) => parseExactJson(row) as Fields);
   const columns = [...new Set(all.flatMap((row) => Object.keys(row)))];
-  return stringify([columns.map(safeCell), ...all.map((row) => columns.map((column) => cellOf(fieldOf(row, column))))]);
+  return stringify([columns.map(escapeCsvFormula), ...all.map((row) => columns.map((column) => cellOf(fieldOf(row, column))))]);
 }
 
 function cellOf(value: unknown): string {
   if (value === null || value === undefined) return "";
-  if (typeof value === "string") return safeCell(value);
+  if (typeof value === "string") return escapeCsvFormula(value);
   return printJson(value);
 }

@@ -18,7 +18,7 @@ import {
 import { ObjectNames, type ObjectOrigin, type OpenStore } from "./object-names.ts";
 import { type ObjectFormat, objectFormatOf } from "./object-rows.ts";
 import { definitions, rules } from "./settings.ts";
-import { openStore, wrongStore } from "./store-place.ts";
+import { openStore, validateObjectStore } from "./store-location.ts";
 
 /** When the records that wait in memory exceed this, the largest object is written early. */
 const waitingBytesMax = 256 * 1024 * 1024;
@@ -40,7 +40,7 @@ export const s3Sink: SinkConnector = sink({
   rules,
   doc: "Topics into objects of S3 or files of a folder.",
   commitsOffsets: true,
-  check: wrongStore,
+  check: validateObjectStore,
   async open(context) {
     return new S3Objects(context, await openStore(context));
   },
@@ -74,11 +74,11 @@ class S3Objects {
 
   /** Whoever gets the partitions reads again what is not stored. */
   async offsets(partitions: readonly SinkPartition[]): Promise<readonly PartitionOffset[]> {
-    this.left(partitions);
+    this.onRevoked(partitions);
     return [];
   }
 
-  left(partitions: readonly Pick<SinkPartition, "topic" | "partition">[]): void {
+  onRevoked(partitions: readonly Pick<SinkPartition, "topic" | "partition">[]): void {
     for (const { topic, partition } of partitions) this.#forget(`${topic}-${partition}`);
   }
 

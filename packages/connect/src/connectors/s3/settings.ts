@@ -33,7 +33,8 @@ export const definitions = {
     importance: "medium",
     group: "Store",
     doc: "The address of an S3 server that is not AWS, such as http://localhost:9000.",
-    check: (url: string) => (/^https?:$/.test(URL.parse(url)?.protocol ?? "") ? undefined : "The value is not an HTTP URL."),
+    check: (url: string) =>
+      /^https?:$/.test(URL.parse(url)?.protocol ?? "") ? undefined : "The value is not an HTTP URL.",
   },
   "s3.region": {
     type: "string",

@@ -11,15 +11,15 @@ const depthMax = 50;
 const optional = true;
 
 /** Returns `known` itself if the value fits. Throws if the value is too deep. */
-export function schemaWith(known: Schema | undefined, value: unknown, depth = 0): Schema {
+export function widenSchema(known: Schema | undefined, value: unknown, depth = 0): Schema {
   if (depth > depthMax) throw new Error(`The value has more than ${depthMax} levels.`);
   if (value === null || value === undefined) return known ?? { type: "string", optional };
   if (ArrayBuffer.isView(value)) return among(known, ["bytes"], "bytes");
   if (Array.isArray(value)) {
     const items = known?.type === "array" ? known.items : undefined;
-    const wanted = value.reduce<Schema | undefined>((schema, item) => schemaWith(schema, item, depth + 1), items);
-    if (known?.type === "array" && wanted === items) return known;
-    return { type: "array", items: wanted ?? { type: "string", optional }, optional };
+    const requested = value.reduce<Schema | undefined>((schema, item) => widenSchema(schema, item, depth + 1), items);
+    if (known?.type === "array" && requested === items) return known;
+    return { type: "array", items: requested ?? { type: "string", optional }, optional };
   }
   if (isDate(value)) return known ?? { ...timestampSchema, optional };
   if (typeof value === "object" && !isExactNumber(value)) return structWith(known, value, depth);
@@ -38,7 +38,7 @@ function among(known: Schema | undefined, types: readonly Schema["type"][], type
 function structWith(known: Schema | undefined, value: object, depth: number): Schema {
   if (known?.type === "map") {
     const values = entriesIn(value).reduce<Schema | undefined>(
-      (schema, [, each]) => schemaWith(schema, each, depth + 1),
+      (schema, [, each]) => widenSchema(schema, each, depth + 1),
       known.values,
     );
     return values === known.values ? known : { ...known, values };
@@ -52,7 +52,7 @@ function structWith(known: Schema | undefined, value: object, depth: number): Sc
     const present = fields.get(field);
     // Null says nothing about the type.
     if (each === null || each === undefined) continue;
-    const schema = schemaWith(present, each, depth + 1);
+    const schema = widenSchema(present, each, depth + 1);
     if (schema === present) continue;
     hasChanged = true;
     fields.set(field, { ...schema, field });

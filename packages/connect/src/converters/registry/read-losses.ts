@@ -2,7 +2,7 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { fieldOf, isPlainObject } from "@samsa/values";
 import { entriesIn } from "../value-changes.ts";
-import { physicalOf } from "./registry-types.ts";
+import { physicalTypeOf } from "./registry-types.ts";
 
 /** Returns the first loss, as the object of a sentence. */
 type FindLoss = (plain: unknown) => string | undefined;
@@ -11,7 +11,7 @@ const nameLengthMax = 100;
 
 /** `isOpen`: values can have other properties than their type. Returns undefined if no value of the type loses anything. */
 export function lossFinder(given: AnnotatedType, isOpen: boolean, path = ""): FindLoss | undefined {
-  const type = physicalOf(given);
+  const type = physicalTypeOf(given);
   if (type.kind === "struct") {
     const prefix = path === "" ? "" : `${path}.`;
     const names = new Set(type.fields.map(({ name, property = name }) => property));

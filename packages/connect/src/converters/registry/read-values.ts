@@ -2,24 +2,24 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { decoder, isExactNumber, orThrow, shortestFloat32, textOfPlain } from "@samsa/values";
 import { decimalAtScale, decimalOfBytes } from "../decimals.ts";
-import { bytesIn, type Change, entriesIn, listChange, structChange } from "../value-changes.ts";
-import { physicalOf, typeOfValues } from "./registry-types.ts";
+import { bytesIn, entriesIn, listMapper, structMapper, type ValueMapper } from "../value-changes.ts";
+import { physicalTypeOf, typeOfValues } from "./registry-types.ts";
 
-export function readerOf(type: AnnotatedType): Change {
-  const change = presentReaderOf(physicalOf(type));
+export function readerOf(type: AnnotatedType): ValueMapper {
+  const change = presentReaderOf(physicalTypeOf(type));
   return (value) => (value === null || value === undefined ? null : change(value));
 }
 
-const same: Change = (value) => value;
+const same: ValueMapper = (value) => value;
 
-function presentReaderOf(type: AnnotatedType): Change {
+function presentReaderOf(type: AnnotatedType): ValueMapper {
   switch (type.kind) {
     case "struct":
-      return structChange(
+      return structMapper(
         type.fields.map(({ name, property = name, type }) => ({ from: property, to: name, change: readerOf(type) })),
       );
     case "list":
-      return listChange(readerOf(type.items));
+      return listMapper(readerOf(type.items));
     case "map": {
       const read = readerOf(type.values);
       const entriesOf = (value: unknown): (readonly [unknown, unknown])[] =>

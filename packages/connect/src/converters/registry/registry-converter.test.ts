@@ -7,7 +7,7 @@ import { decoder } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../../connector/index.ts";
 import { typesOf } from "../../connector/types.ts";
 import { DeclaredTypesReader, TypesHeaders } from "../../tasks/types-header.ts";
-import { type Converter, Unavailable } from "../converter.ts";
+import { type Converter, ConverterUnavailableError } from "../converter.ts";
 import { registryConverters } from "./index.ts";
 
 const registry = new FakeRegistry();
@@ -21,11 +21,11 @@ after(() => registry.close());
 function converterNamed(name: string, more: Readonly<Record<string, unknown>> = {}): Converter {
   const plugin = registryConverters.find(({ names }) => names[0] === name);
   assert.ok(plugin);
-  const usual = Object.entries(plugin.config).map(([setting, definition]) => [
+  const defaultValue = Object.entries(plugin.config).map(([setting, definition]) => [
     setting,
     typeof definition === "string" ? undefined : definition.default,
   ]);
-  const config = { ...Object.fromEntries(usual), "schema.registry.url": `http://127.0.0.1:${port}`, ...more };
+  const config = { ...Object.fromEntries(defaultValue), "schema.registry.url": `http://127.0.0.1:${port}`, ...more };
   return plugin.create(config as Settings<SettingDefinitions>, { isKey: false, world });
 }
 
@@ -151,7 +151,7 @@ test("an unreachable schema registry is a retriable error, and a rejected schema
   const converter = converterNamed("avro");
   registry.intercept = () => [401, { error_code: 401, message: "Unauthorized" }];
   const value = { schema: { type: "struct", fields: [{ type: "string", field: "a" }] } as const, value: { a: "b" } };
-  await assert.rejects(async () => converter.toBytes("down", value), Unavailable);
+  await assert.rejects(async () => converter.toBytes("down", value), ConverterUnavailableError);
   registry.intercept = () => [409, { error_code: 409, message: "Schema being registered is incompatible" }];
   await assert.rejects(async () => converter.toBytes("down", value), /incompatible/);
   registry.intercept = () => undefined;

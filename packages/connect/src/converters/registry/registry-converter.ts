@@ -10,9 +10,9 @@ import type { Data } from "../../connector/index.ts";
 import type { Converter, ConverterUse } from "../converter.ts";
 import { lossFinder } from "./read-losses.ts";
 import { readerOf } from "./read-values.ts";
-import { patience } from "./registry-settings.ts";
+import { retryOptions } from "./registry-settings.ts";
 import { schemaOfType, typeOfValues } from "./registry-types.ts";
-import { available, SchemaWriters, type SchemaWritersOptions } from "./schema-writers.ts";
+import { orUnavailableError, SchemaWriters, type SchemaWritersOptions } from "./schema-writers.ts";
 
 type Reader = (plain: unknown) => Data;
 
@@ -41,8 +41,10 @@ export class RegistryConverter implements Converter {
   fromBytes(_: string, bytes: Buffer | null, header?: RecordOrigin["header"]): Data | Promise<Data> {
     if (bytes === null) return { value: null };
     const origin = header && { part: this.#part, header };
-    const loading = this.#schemas.load(readSchemaPrefix(bytes, origin).key, patience);
-    return loading === undefined ? this.#read(bytes, origin) : available(loading).then(() => this.#read(bytes, origin));
+    const loading = this.#schemas.load(readSchemaPrefix(bytes, origin).key, retryOptions);
+    return loading === undefined
+      ? this.#read(bytes, origin)
+      : orUnavailableError(loading).then(() => this.#read(bytes, origin));
   }
 
   #read(bytes: Buffer, origin: RecordOrigin | undefined): Data {

@@ -3,7 +3,7 @@ import type { RegistryOptions } from "@samsa/registry/api";
 import type { SettingDefinitions, SettingRules, Settings } from "../../connector/index.ts";
 
 /** After that the outage shows in the connector's state, and its task starts again later. */
-export const patience = { forMs: 10_000 } as const;
+export const retryOptions = { forMs: 10_000 } as const;
 
 const onlyFalse = (reason: string) => (value: boolean) => (value ? reason : undefined);
 
@@ -152,6 +152,6 @@ export function registryOptionsIn(config: Settings<typeof registrySettings>): Re
       ...(key === "" ? {} : { key }),
       ...(checksHost ? {} : { checksHost }),
     },
-    timeoutMs: patience.forMs,
+    timeoutMs: retryOptions.forMs,
   };
 }

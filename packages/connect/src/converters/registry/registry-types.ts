@@ -44,7 +44,7 @@ export function registryTypeOf(schema: Schema, decimals: DecimalEncoding): Annot
 }
 
 /** The form in which the codec has the values, without the meaning of a Debezium name. */
-export const physicalOf = (type: AnnotatedType): AnnotatedType =>
+export const physicalTypeOf = (type: AnnotatedType): AnnotatedType =>
   type.kind === "decimal" ? type : (type.base ?? type);
 
 const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
@@ -54,7 +54,7 @@ const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
 
 /** Returns undefined if the type contains one that Connect lacks: a union, a recursion, or any JSON. */
 export function schemaOfType(given: AnnotatedType, optional = false): Schema | undefined {
-  const type = physicalOf(given);
+  const type = physicalTypeOf(given);
   const { name, version, parameters } = type.connect ?? {};
   const named = { optional, ...(name && { name }), ...(version && { version }), ...(parameters && { parameters }) };
   switch (type.kind) {

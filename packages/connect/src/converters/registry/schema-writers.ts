@@ -9,9 +9,9 @@ import { omitNulls, plainName, schemaText, typeOfSchema } from "@samsa/registry/
 import type { SchemaStore } from "@samsa/registry/values";
 import { reasonOf } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
-import { Unavailable } from "../converter.ts";
-import { schemaWith } from "./inferred-schema.ts";
-import { patience, type SubjectStrategy } from "./registry-settings.ts";
+import { ConverterUnavailableError } from "../converter.ts";
+import { widenSchema } from "./inferred-schema.ts";
+import { retryOptions, type SubjectStrategy } from "./registry-settings.ts";
 import { registryTypeOf, schemaOfType } from "./registry-types.ts";
 import { writerOf } from "./written-values.ts";
 
@@ -52,7 +52,7 @@ export class SchemaWriters {
   write(topic: string, schema: Schema | undefined, value: unknown): Buffer | Promise<Buffer> {
     if (schema !== undefined) return this.#write(topic, schema, value, false);
     if (!this.#inferred.has(topic)) return this.#readNewest(topic).then(() => this.write(topic, schema, value));
-    const fitting = schemaWith(this.#inferred.get(topic), value);
+    const fitting = widenSchema(this.#inferred.get(topic), value);
     this.#inferred.set(topic, fitting);
     return this.#write(topic, fitting, value, true);
   }
@@ -78,7 +78,9 @@ export class SchemaWriters {
 
   async #readNewest(topic: string): Promise<void> {
     const subject = this.#subjectOf(topic, undefined);
-    const stored = await available(this.#options.schemas.version(subject, "latest", patience)).catch(notThere);
+    const stored = await orUnavailableError(this.#options.schemas.version(subject, "latest", retryOptions)).catch(
+      notThere,
+    );
     const type = stored && typeOfSchema(stored.source);
     const schema = type && schemaOfType(type);
     if (type !== undefined && schema !== undefined) {
@@ -91,9 +93,9 @@ export class SchemaWriters {
   #typeOf(subject: string, text: string | undefined): Promise<ValueType<unknown>> {
     const { format, registers, normalizes } = this.#options;
     const how = { register: registers, normalize: normalizes };
-    if (format.type === "AVRO") return available(this.#registry.avro(subject, text, how));
-    if (format.type === "JSON") return available(this.#registry.json(subject, text, how));
-    return available(this.#registry.protobuf(subject, text, how));
+    if (format.type === "AVRO") return orUnavailableError(this.#registry.avro(subject, text, how));
+    if (format.type === "JSON") return orUnavailableError(this.#registry.json(subject, text, how));
+    return orUnavailableError(this.#registry.protobuf(subject, text, how));
   }
 
   #keep(topic: string, schema: Schema, change: (value: unknown) => unknown, type: ValueType<unknown>): Write {
@@ -121,12 +123,12 @@ function notThere(error: unknown): undefined {
 const refusals: ReadonlySet<number> = new Set([409, 422]);
 
 /** A registry that refuses a schema finds fault with the record. Everything else is an outage. */
-export async function available<Result>(asking: Promise<Result>): Promise<Result> {
+export async function orUnavailableError<Result>(pending: Promise<Result>): Promise<Result> {
   try {
-    return await asking;
+    return await pending;
   } catch (error) {
     if ((RegistryError.is(error) && refusals.has(statusOf(error))) || KafkaError.is(error)) throw error;
-    throw new Unavailable(reasonOf(error), { cause: error });
+    throw new ConverterUnavailableError(reasonOf(error), { cause: error });
   }
 }
 

@@ -2,29 +2,29 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { decoder, encoder, isExactNumber, orThrow, type Type } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
-import { type Change, entriesIn, listChange, structChange, timeChange } from "../value-changes.ts";
-import { physicalOf, typeOfValues } from "./registry-types.ts";
+import { entriesIn, listMapper, structMapper, timeMapper, type ValueMapper } from "../value-changes.ts";
+import { physicalTypeOf, typeOfValues } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
 
 /** `type` is that of the registered schema. `replacesNull`: a field that is null gets its default. */
-export function writerOf(schema: Schema, type: AnnotatedType, replacesNull: boolean): Change {
-  const change = presentWriterOf(schema, physicalOf(type), replacesNull);
+export function writerOf(schema: Schema, type: AnnotatedType, replacesNull: boolean): ValueMapper {
+  const change = presentWriterOf(schema, physicalTypeOf(type), replacesNull);
   return (value) => {
     const given = value === undefined || (value === null && replacesNull) ? (schema.default ?? null) : value;
     return given === null ? null : change(given);
   };
 }
 
-function encoding(from: Type, to: Type): Change {
+function encoding(from: Type, to: Type): ValueMapper {
   const [decode, encode] = [decoder(from, to), encoder(to)];
   return (value) => encode(orThrow(decode(value)));
 }
 
-function presentWriterOf(schema: Schema, type: AnnotatedType, replacesNull: boolean): Change {
+function presentWriterOf(schema: Schema, type: AnnotatedType, replacesNull: boolean): ValueMapper {
   switch (type.kind) {
     case "struct":
-      return structChange(
+      return structMapper(
         (schema.fields ?? []).map((field, index) => {
           const written = type.fields[index];
           if (written === undefined) throw new Error(`The schema has no field ${field.field}.`);
@@ -33,7 +33,7 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, replacesNull: bool
         }),
       );
     case "list":
-      return listChange(writerOf(schema.items ?? text, type.items, replacesNull));
+      return listMapper(writerOf(schema.items ?? text, type.items, replacesNull));
     case "map": {
       const change = writerOf(schema.values ?? text, type.values, replacesNull);
       if (type.encoding !== "entries")
@@ -50,7 +50,7 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, replacesNull: bool
       return (value) => (typeof value === "bigint" || isExactNumber(value) ? exactly(value) : value);
     }
     default: {
-      const ofDate = timeChange(schema);
+      const ofDate = timeMapper(schema);
       if (type.encoding !== "message") return ofDate;
       const encode = encoding(typeOfValues(type), type);
       return (value) => encode(ofDate(value));

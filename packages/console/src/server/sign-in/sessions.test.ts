@@ -12,8 +12,8 @@ async function signedIn() {
   const visits = { open: 0 };
   const enter = async () => {
     visits.open++;
-    const person = { name: "anna", kafka: new Kafka({ brokers: "127.0.0.1:1" }), ended: login.signal };
-    return { person, [Symbol.dispose]: () => void visits.open-- };
+    const user = { name: "anna", kafka: new Kafka({ brokers: "127.0.0.1:1" }), ended: login.signal };
+    return { user, [Symbol.dispose]: () => void visits.open-- };
   };
   const sharedContext = { clock, bootstrapServers: "", inside: undefined, isReadOnly: false };
   const sessions = new Sessions({ enter }, sharedContext);

@@ -22,7 +22,7 @@ export interface Credentials {
 
 /** An authenticated user of the cluster. */
 interface UserConnection extends Disposable {
-  readonly person: {
+  readonly user: {
     readonly name: string;
     /** A client with the user's credentials. */
     readonly kafka: Kafka;
@@ -68,7 +68,7 @@ export class Sessions {
   /** Returns the session's secret. */
   async signIn(credentials: Credentials, address: string): Promise<string> {
     const visit = await this.#authenticator.enter(credentials, address);
-    const { kafka, name: userName, ended } = visit.person;
+    const { kafka, name: userName, ended } = visit.user;
     const [oldest] = this.#sessions.keys();
     if (oldest !== undefined && this.#sessions.size >= sessionsMax) this.end(oldest);
     const secret = randomBytes(32).toString("base64url");

@@ -1,7 +1,7 @@
 /** `/connectors`: what there is, and its configurations. */
-import { ConnectError, type TargetState, textsIn } from "@samsa/connect";
-import { done, ok, type Serve } from "../call.ts";
-import { countsOfAll, infoOf, progressOf, statusOf } from "./connector-answers.ts";
+import { ConnectError, type TargetState, toStringMap } from "@samsa/connect";
+import { noContent, ok, type RegisterRoutes } from "../call.ts";
+import { countsOfAll, infoOf, progressOf, statusOf } from "./connector-responses.ts";
 
 const initialStates: Readonly<Record<string, TargetState>> = {
   RUNNING: "STARTED",
@@ -10,7 +10,7 @@ const initialStates: Readonly<Record<string, TargetState>> = {
 };
 const known: ReadonlySet<string> = new Set(["name", "config", "initial_state"]);
 
-export const serveConnectors: Serve = (route) => {
+export const serveConnectors: RegisterRoutes = (route) => {
   route("GET", "/connectors", async (call) => {
     const { worker } = call;
     const expanded = new Set(call.query("expand"));
@@ -32,12 +32,15 @@ export const serveConnectors: Serve = (route) => {
     const { worker, body } = call;
     const other = Object.keys(body).find((key) => !known.has(key));
     if (other !== undefined)
-      throw new ConnectError(500, `Unrecognized field "${other.slice(0, 100)}"; valid fields are ${[...known].join(", ")}.`);
+      throw new ConnectError(
+        500,
+        `Unrecognized field "${other.slice(0, 100)}"; valid fields are ${[...known].join(", ")}.`,
+      );
     const { initial_state: state } = body;
     const initialState = typeof state === "string" ? initialStates[state.toUpperCase()] : undefined;
     if (state !== undefined && state !== null && initialState === undefined)
       throw new ConnectError(500, `initial_state must be one of ${Object.keys(initialStates).join(", ")}.`);
-    const config = textsIn(body.config);
+    const config = toStringMap(body.config);
     const name = typeof body.name === "string" ? body.name.trim() : (config.name ?? "");
     await worker.configure(name, config, { mustBeNew: true, initialState });
     return { status: 201, body: { ...infoOf(worker, name), tasks: [] }, location: `/connectors/${encoded(name)}` };
@@ -45,11 +48,11 @@ export const serveConnectors: Serve = (route) => {
   route("GET", "/connectors/:name", async ({ worker, name }) => ok(infoOf(worker, name)));
   route("DELETE", "/connectors/:name", async ({ worker, name }) => {
     await worker.delete(name);
-    return done;
+    return noContent;
   });
   route("GET", "/connectors/:name/config", async ({ worker, name }) => ok(worker.connector(name).config));
   route("PUT", "/connectors/:name/config", async ({ worker, name, body }) => {
-    const isNew = await worker.configure(name, textsIn(body));
+    const isNew = await worker.configure(name, toStringMap(body));
     const info = infoOf(worker, name);
     if (!isNew) return ok(info);
     return { status: 201, body: { ...info, tasks: [] }, location: `/connectors/${encoded(name)}` };
@@ -57,7 +60,7 @@ export const serveConnectors: Serve = (route) => {
   route("PATCH", "/connectors/:name/config", async ({ worker, name, body }) => {
     const { config } = worker.connector(name);
     const removed = new Set(Object.keys(body).filter((key) => body[key] === null));
-    const kept = Object.entries({ ...config, ...textsIn(body) }).filter(([key]) => !removed.has(key));
+    const kept = Object.entries({ ...config, ...toStringMap(body) }).filter(([key]) => !removed.has(key));
     await worker.configure(name, Object.fromEntries(kept));
     return ok(infoOf(worker, name));
   });

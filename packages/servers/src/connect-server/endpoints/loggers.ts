@@ -1,9 +1,9 @@
 /** `/admin/loggers`: the levels of the worker's log. */
 import { ConnectError, levelNamed } from "@samsa/connect";
 import { loggerLevels } from "@samsa/env";
-import { done, ok, type Serve } from "../call.ts";
+import { noContent, ok, type RegisterRoutes } from "../call.ts";
 
-export const serveLoggers: Serve = (route) => {
+export const serveLoggers: RegisterRoutes = (route) => {
   route("GET", "/admin/loggers", async ({ worker: { loggers } }) =>
     ok(Object.fromEntries(loggers.names.map((name) => [name, loggers.shown(name)]))),
   );
@@ -16,9 +16,10 @@ export const serveLoggers: Serve = (route) => {
   route("PUT", "/admin/loggers/:logger", async (call) => {
     const name = call.param("logger");
     const level = levelNamed(call.body.level);
-    if (level === undefined) throw new ConnectError(404, `Invalid log level; valid levels are ${loggerLevels.join(", ")}.`);
+    if (level === undefined)
+      throw new ConnectError(404, `Invalid log level; valid levels are ${loggerLevels.join(", ")}.`);
     if (call.query("scope")[0] !== "cluster") return ok(call.worker.loggers.set(name, level));
     await call.worker.setLevelEverywhere(name, level);
-    return done;
+    return noContent;
   });
 };

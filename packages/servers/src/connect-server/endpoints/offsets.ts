@@ -1,9 +1,9 @@
 /** `/connectors/NAME/offsets`: how far a connector is, and how to change it. */
-import { ConnectError, type OffsetEntry, objectIn } from "@samsa/connect";
-import { type ConnectCall, ok, type Serve } from "../call.ts";
-import { typeOf } from "./connector-answers.ts";
+import { asJsonObject, ConnectError, type OffsetEntry } from "@samsa/connect";
+import { type ConnectCall, ok, type RegisterRoutes } from "../call.ts";
+import { typeOf } from "./connector-responses.ts";
 
-export const serveOffsets: Serve = (route) => {
+export const serveOffsets: RegisterRoutes = (route) => {
   const path = "/connectors/:name/offsets";
   route("GET", path, async (call) => {
     const { connector, type } = target(call);
@@ -37,9 +37,9 @@ function entriesIn(value: unknown): OffsetEntry[] {
       'Partitions / offsets need to be provided for an offset alter request, as {"offsets": [{"partition": {…}, "offset": {…}}]}',
     );
   return value.map((entry) => {
-    const { partition, offset } = objectIn(entry);
+    const { partition, offset } = asJsonObject(entry);
     if (typeof partition !== "object" || partition === null || typeof offset !== "object")
       throw new ConnectError(400, "Each entry has the objects partition and offset; null as its offset resets it.");
-    return { partition: objectIn(partition), offset: offset === null ? null : objectIn(offset) };
+    return { partition: asJsonObject(partition), offset: offset === null ? null : asJsonObject(offset) };
   });
 }

@@ -1,8 +1,8 @@
 /** `/connector-plugins`: the connectors that there are, and their settings. */
-import { ConnectError, describePlugin, describeValidation, textsIn } from "@samsa/connect";
-import { ok, type Serve } from "../call.ts";
+import { ConnectError, describePlugin, describeValidation, toStringMap } from "@samsa/connect";
+import { ok, type RegisterRoutes } from "../call.ts";
 
-export const servePlugins: Serve = (route) => {
+export const servePlugins: RegisterRoutes = (route) => {
   route("GET", "/connector-plugins", async (call) => ok(call.worker.plugins.list(!call.flag("connectorsOnly", true))));
   route("GET", "/connector-plugins/:plugin/config", async (call) => {
     const described = await describePlugin(call.worker.plugins, call.param("plugin"));
@@ -12,14 +12,14 @@ export const servePlugins: Serve = (route) => {
   route("PUT", "/connector-plugins/:plugin/config/validate", async (call) => {
     const { worker } = call;
     const plugin = call.param("plugin");
-    const given = textsIn(call.body);
+    const given = toStringMap(call.body);
     const config = { "connector.class": plugin, ...given };
     if (worker.plugins.connector(plugin)?.name !== worker.plugins.connector(config["connector.class"])?.name)
       throw new ConnectError(
         400,
         `Included connector type ${config["connector.class"]} does not match request type ${plugin.slice(0, 200)}`,
       );
-    const { configuration, mistakes } = await worker.validate(config);
-    return ok({ ...describeValidation(configuration, mistakes), name: plugin });
+    const { configuration, errors } = await worker.validate(config);
+    return ok({ ...describeValidation(configuration, errors), name: plugin });
   });
 };

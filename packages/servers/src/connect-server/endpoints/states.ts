@@ -1,25 +1,25 @@
 /** What connectors and tasks do, and how to pause, stop and restart them. */
 import { ConnectError, type TargetState } from "@samsa/connect";
-import { accepted, type ConnectCall, done, ok, type Serve } from "../call.ts";
-import { infoOf, statusOf } from "./connector-answers.ts";
+import { accepted, type ConnectCall, noContent, ok, type RegisterRoutes } from "../call.ts";
+import { infoOf, statusOf } from "./connector-responses.ts";
 
-export const serveStates: Serve = (route) => {
+export const serveStates: RegisterRoutes = (route) => {
   route("GET", "/connectors/:name/status", async ({ worker, name }) => ok(statusOf(worker, name)));
-  const target = (path: string, state: TargetState, answer: typeof done) =>
+  const target = (path: string, state: TargetState, response: typeof noContent) =>
     route("PUT", `/connectors/:name/${path}`, async ({ worker, name }) => {
       await worker.setTarget(name, state);
-      return answer;
+      return response;
     });
   target("pause", "PAUSED", accepted);
   target("resume", "STARTED", accepted);
-  target("stop", "STOPPED", done);
+  target("stop", "STOPPED", noContent);
   route("POST", "/connectors/:name/restart", async (call) => {
     const { worker, name } = call;
     const includeTasks = call.flag("includeTasks");
     const onlyFailed = call.flag("onlyFailed");
     const before = worker.storage.configurations.get(name) && statusOf(worker, name);
     await worker.restart({ connector: name, includeTasks, onlyFailed });
-    if (!includeTasks && !onlyFailed) return done;
+    if (!includeTasks && !onlyFailed) return noContent;
     const isAtRest = worker.connector(name).target !== "STARTED";
     const restarting = <Part extends { readonly state: string }>(part: Part): Part => {
       const isMeant = onlyFailed ? part.state === "FAILED" || part.state === "RESTARTING" : !isAtRest;
@@ -42,7 +42,7 @@ export const serveStates: Serve = (route) => {
     const found = infoOf(worker, name).tasks.find(({ task }) => String(task) === call.param("task"));
     if (found === undefined) throw new ConnectError(404, `Unknown task: ${taskName(call)}`);
     await worker.restartTask(name, found.task);
-    return done;
+    return noContent;
   });
   route("GET", "/connectors/:name/topics", async ({ worker, name }) => {
     worker.connector(name);

@@ -1,11 +1,11 @@
 /** `/compatibility`: whether a schema could be registered, and why not. Nothing changes. */
 import { type CompatibilityLevel, configFor, problemsOf, problemText, readContent } from "@samsa/registry/server";
 import { type RegistryCall, versionIn } from "../call.ts";
-import type { Serve } from "../routes.ts";
+import type { RegisterRoutes } from "../routes.ts";
 import { permittedSchema } from "../schema-request.ts";
 import { foundVersion } from "./versions.ts";
 
-export const serveCompatibility: Serve = (route) => {
+export const serveCompatibility: RegisterRoutes = (route) => {
   route("POST", "/compatibility/subjects/:subject/versions", async (call) => judge(call, undefined));
   route("POST", "/compatibility/subjects/:subject/versions/:version", async (call) => {
     const version = versionIn(call.param("version"));

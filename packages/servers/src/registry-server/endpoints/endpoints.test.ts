@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { Registry } from "@samsa/registry";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
+import { createAuthenticator } from "../login.ts";
 import { createRegistryServer } from "../server.ts";
-import { signInAt } from "../sign-in.ts";
 
 async function start(context: TestContext) {
   const registry = await openTestRegistry(new FakeSchemasTopic());
-  const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
+  const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
   context.after(async () => {
     await server.close();
     await registry[Symbol.asyncDispose]();

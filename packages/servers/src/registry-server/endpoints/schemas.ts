@@ -1,32 +1,32 @@
 /** `/schemas`: finds schemas by id, as consumers do, and lists all of them. */
 import { type IdentifiedSchema, RegistryError, type SchemaVersion } from "@samsa/registry/server";
 import type { RegistryCall } from "../call.ts";
-import { PlainText, type Serve } from "../routes.ts";
-import { contentAnswer, textAs, versionAnswer } from "../schema-answer.ts";
+import { PlainText, type RegisterRoutes } from "../routes.ts";
+import { formatSchemaText, schemaContentResponse, versionResponse } from "../schema-response.ts";
 
-export const serveSchemas: Serve = (route) => {
+export const serveSchemas: RegisterRoutes = (route) => {
   route("GET", "/schemas", async (call) => {
     const { state } = call.parts;
     const prefix = call.text("subjectPrefix") ?? "";
     const isDeletedShown = call.flag("deleted");
     const isOnlyLatest = call.flag("latestOnly");
     const subjects = [...state.subjects].filter((name) => prefix === ":*:" || name.startsWith(prefix)).toSorted();
-    const visible = await call.rights.visible(subjects, (name) => name);
+    const visible = await call.permissions.visible(subjects, (name) => name);
     const versions = visible.flatMap((name) => {
       const shown = state.versionsOf(name).filter(({ isDeleted }) => isDeletedShown || !isDeleted);
       return isOnlyLatest ? shown.slice(-1) : shown;
     });
-    return call.page(versions).map((version) => versionAnswer(version));
+    return call.page(versions).map((version) => versionResponse(version));
   });
   route("GET", "/schemas/types", async () => ["JSON", "PROTOBUF", "AVRO"]);
   route("GET", "/schemas/ids/:id", async (call) => {
     const schema = await readableSchema(call);
-    const answer = contentAnswer(schema, textAs(call.parts, schema, call.text("format")));
-    return call.flag("fetchMaxId") ? { ...answer, maxId: call.parts.state.highestId(call.context) } : answer;
+    const response = schemaContentResponse(schema, formatSchemaText(call.parts, schema, call.text("format")));
+    return call.flag("fetchMaxId") ? { ...response, maxId: call.parts.state.highestId(call.context) } : response;
   });
   route("GET", "/schemas/ids/:id/schema", async (call) => {
     const schema = await readableSchema(call);
-    return new PlainText(textAs(call.parts, schema, call.text("format")));
+    return new PlainText(formatSchemaText(call.parts, schema, call.text("format")));
   });
   route("GET", "/schemas/ids/:id/subjects", async (call) => {
     const versions = await readableVersions(call, await readableSchema(call));
@@ -39,7 +39,7 @@ export const serveSchemas: Serve = (route) => {
   route("GET", "/schemas/guids/:guid", async (call) => {
     const [schema] = await schemasByGuid(call);
     if (schema === undefined) throw noSchema();
-    return contentAnswer(schema, textAs(call.parts, schema, call.text("format")));
+    return schemaContentResponse(schema, formatSchemaText(call.parts, schema, call.text("format")));
   });
   route("GET", "/schemas/guids/:guid/ids", async (call) => {
     const schemas = await schemasByGuid(call);
@@ -55,17 +55,17 @@ async function readableSchema(call: RegistryCall): Promise<IdentifiedSchema> {
 }
 
 /** A user may read a schema if he may read one of its subjects. */
-async function isReadable({ rights }: RegistryCall, { versions }: IdentifiedSchema): Promise<boolean> {
-  return (await rights.visible([...versions], ({ subject }) => subject)).length > 0;
+async function isReadable({ permissions }: RegistryCall, { versions }: IdentifiedSchema): Promise<boolean> {
+  return (await permissions.visible([...versions], ({ subject }) => subject)).length > 0;
 }
 
 async function readableVersions(call: RegistryCall, { versions }: IdentifiedSchema): Promise<SchemaVersion[]> {
-  const wanted = call.text("subject");
+  const requested = call.text("subject");
   const isDeletedShown = call.flag("deleted");
   const shown = [...versions].filter(
-    ({ subject, isDeleted }) => (isDeletedShown || !isDeleted) && (wanted === undefined || subject === wanted),
+    ({ subject, isDeleted }) => (isDeletedShown || !isDeleted) && (requested === undefined || subject === requested),
   );
-  const visible = await call.rights.visible(shown, ({ subject }) => subject);
+  const visible = await call.permissions.visible(shown, ({ subject }) => subject);
   return visible.toSorted((a, b) => (a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1));
 }
 

@@ -17,9 +17,9 @@ import {
   setMode,
 } from "@samsa/registry/server";
 import type { RegistryCall } from "../call.ts";
-import type { Serve } from "../routes.ts";
+import type { RegisterRoutes } from "../routes.ts";
 
-export const serveSettings: Serve = (route) => {
+export const serveSettings: RegisterRoutes = (route) => {
   for (const path of ["/config", "/config/:subject"]) {
     route("GET", path, async (call) => {
       const subject = await settingsOf(call, "DESCRIBE");
@@ -29,10 +29,10 @@ export const serveSettings: Serve = (route) => {
       return configFor(state, subject).all;
     });
     route("PUT", path, async (call) => {
-      const wanted = wantedConfig(call.body);
+      const requested = requestedConfig(call.body);
       const subject = await settingsOf(call, "WRITE");
-      await call.registry.change(({ state }) => setConfig(state, subject, wanted));
-      const { level, normalize } = wanted;
+      await call.registry.change(({ state }) => setConfig(state, subject, requested));
+      const { level, normalize } = requested;
       return { ...(level && { compatibility: level }), ...(normalize === undefined ? {} : { normalize }) };
     });
     route("DELETE", path, async (call) => {
@@ -55,7 +55,7 @@ export const serveSettings: Serve = (route) => {
       if (mode === undefined) throw new RegistryError(42204, `Invalid mode. Valid values are ${modes.join(", ")}`);
       const subject = await settingsOf(call, "WRITE");
       // An import chooses ids, which all subjects share.
-      if (mode === "IMPORT") await call.rights.require("WRITE", [undefined]);
+      if (mode === "IMPORT") await call.permissions.require("WRITE", [undefined]);
       const isForced = call.flag("force");
       return { mode: await call.registry.change(({ state }) => setMode(state, subject, { mode, isForced })) };
     });
@@ -67,16 +67,17 @@ export const serveSettings: Serve = (route) => {
 };
 
 /** Returns undefined for the global settings. */
-async function settingsOf(call: RegistryCall, right: "DESCRIBE" | "WRITE"): Promise<string | undefined> {
+async function settingsOf(call: RegistryCall, permission: "DESCRIBE" | "WRITE"): Promise<string | undefined> {
   const isOfSubject = call.param("subject") !== "" || call.param("context") !== "";
   const subject = isOfSubject ? call.subject : undefined;
-  if (call.param("subject") !== "" && right === "WRITE" && !call.subject.endsWith(":")) requireSubject(call.subject);
-  await call.rights.require(right, [subject]);
+  if (call.param("subject") !== "" && permission === "WRITE" && !call.subject.endsWith(":"))
+    requireSubject(call.subject);
+  await call.permissions.require(permission, [subject]);
   return subject;
 }
 
 /** Refuses settings that only Confluent's registry supports, so that nobody relies on them. */
-function wantedConfig(body: JsonObject): ConfigUpdate {
+function requestedConfig(body: JsonObject): ConfigUpdate {
   const { compatibility, normalize, ...others } = body;
   const [other] = Object.entries(others).find(([, value]) => value !== null) ?? [];
   if (other !== undefined)

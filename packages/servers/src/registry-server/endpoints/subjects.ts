@@ -1,13 +1,13 @@
 /** `/subjects`: lists subjects, finds a schema under a subject, and deletes subjects. */
 import { deleteSubject, lookUpSchema, RegistryError } from "@samsa/registry/server";
-import type { Serve } from "../routes.ts";
-import { versionAnswer } from "../schema-answer.ts";
+import type { RegisterRoutes } from "../routes.ts";
 import { permittedSchema } from "../schema-request.ts";
+import { versionResponse } from "../schema-response.ts";
 
 /** All contexts. */
 const everything = ":*:";
 
-export const serveSubjects: Serve = (route) => {
+export const serveSubjects: RegisterRoutes = (route) => {
   route("GET", "/subjects", async (call) => {
     const { state } = call.parts;
     const prefix = call.text("subjectPrefix") ?? (call.param("context") === "" ? everything : call.inContext(""));
@@ -18,17 +18,17 @@ export const serveSubjects: Serve = (route) => {
       const isDeleted = state.versionsOf(name).every((version) => version.isDeleted);
       return isDeleted ? isDeletedShown : !isOnlyDeleted;
     });
-    return call.page(await call.rights.visible(names.toSorted(), (name) => name));
+    return call.page(await call.permissions.visible(names.toSorted(), (name) => name));
   });
   route("POST", "/subjects/:subject", async (call) => {
     const { subject } = call;
     const request = await permittedSchema(call, "DESCRIBE");
     const options = { normalize: call.flag("normalize"), isDeletedFound: call.flag("deleted") };
-    return versionAnswer(lookUpSchema(call.parts, subject, request, options));
+    return versionResponse(lookUpSchema(call.parts, subject, request, options));
   });
   route("DELETE", "/subjects/:subject", async (call) => {
     const { subject } = call;
-    await call.rights.require("WRITE", [subject]);
+    await call.permissions.require("WRITE", [subject]);
     const isPermanent = call.flag("permanent");
     return call.registry.change(({ state }) => deleteSubject(state, subject, { isPermanent }));
   });

@@ -10,14 +10,14 @@ import {
 } from "@samsa/registry/server";
 import type { RegistryCall } from "../call.ts";
 import { versionIn } from "../call.ts";
-import { PlainText, type Serve } from "../routes.ts";
-import { textAs, versionAnswer } from "../schema-answer.ts";
+import { PlainText, type RegisterRoutes } from "../routes.ts";
 import { permittedSchema } from "../schema-request.ts";
+import { formatSchemaText, versionResponse } from "../schema-response.ts";
 
-export const serveVersions: Serve = (route) => {
+export const serveVersions: RegisterRoutes = (route) => {
   route("GET", "/subjects/:subject/versions", async (call) => {
     const { subject } = call;
-    await call.rights.require("DESCRIBE", [subject]);
+    await call.permissions.require("DESCRIBE", [subject]);
     const isOnlyDeleted = call.flag("deletedOnly");
     const isDeletedShown = call.flag("deleted") || isOnlyDeleted;
     const versions = call.parts.state
@@ -31,30 +31,30 @@ export const serveVersions: Serve = (route) => {
     const request = await permittedSchema(call, "WRITE");
     // All subjects share the ids.
     if (request.id !== undefined && modeFor(call.parts.state, subject) === "IMPORT")
-      await call.rights.require("WRITE", [undefined]);
+      await call.permissions.require("WRITE", [undefined]);
     const normalize = call.flag("normalize");
     return call.registry.change((parts) => registerSchema(parts, subject, request, { normalize }));
   });
   route("GET", "/subjects/:subject/versions/:version", async (call) => {
     const found = await readableVersion(call);
-    return versionAnswer(found, textAs(call.parts, found.identified, call.text("format")));
+    return versionResponse(found, formatSchemaText(call.parts, found.identified, call.text("format")));
   });
   route("GET", "/subjects/:subject/versions/:version/schema", async (call) => {
     const { identified } = await readableVersion(call);
-    return new PlainText(textAs(call.parts, identified, call.text("format")));
+    return new PlainText(formatSchemaText(call.parts, identified, call.text("format")));
   });
   route("GET", "/subjects/:subject/versions/:version/referencedby", async (call) => {
     const found = await readableVersion(call);
     const referrers = referrersOf(call.parts.state, [found], { areDeletedCounted: call.flag("deleted") });
     const versions = referrers.flatMap((schema) => [...schema.versions]);
-    const visible = await call.rights.visible(versions, ({ subject }) => subject);
+    const visible = await call.permissions.visible(versions, ({ subject }) => subject);
     const schemas = new Set(visible.map(({ identified }) => identified));
     return call.page(Array.from(schemas, ({ id }) => id).toSorted((a, b) => a - b));
   });
   route("DELETE", "/subjects/:subject/versions/:version", async (call) => {
     const { subject } = call;
     const version = versionIn(call.param("version"));
-    await call.rights.require("WRITE", [subject]);
+    await call.permissions.require("WRITE", [subject]);
     const isPermanent = call.flag("permanent");
     return call.registry.change((parts) =>
       deleteVersion(parts.state, foundVersion(parts, subject, version, { isDeletedFound: true }), { isPermanent }),
@@ -65,7 +65,7 @@ export const serveVersions: Serve = (route) => {
 async function readableVersion(call: RegistryCall): Promise<SchemaVersion> {
   const { subject } = call;
   const version = versionIn(call.param("version"));
-  await call.rights.require("DESCRIBE", [subject]);
+  await call.permissions.require("DESCRIBE", [subject]);
   return foundVersion(call.parts, subject, version, { isDeletedFound: call.flag("deleted") });
 }
 

@@ -4,11 +4,11 @@
  */
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
-import { within } from "../within.ts";
+import { resolvesWithin } from "../within.ts";
 
 export function serveHealthcheck(server: FastifyInstance, { engine, limits }: SqlServerContext): void {
   server.get("/healthcheck", async (_, reply) => {
-    const [metastore, kafka] = await Promise.all([answers("SHOW STREAMS;"), answers("SHOW TOPICS;")]);
+    const [metastore, kafka] = await Promise.all([responses("SHOW STREAMS;"), responses("SHOW TOPICS;")]);
     const isHealthy = metastore && kafka;
     return reply.code(isHealthy ? 200 : 503).send({
       isHealthy,
@@ -16,9 +16,12 @@ export function serveHealthcheck(server: FastifyInstance, { engine, limits }: Sq
     });
   });
 
-  async function answers(statement: string): Promise<boolean> {
+  async function responses(statement: string): Promise<boolean> {
     try {
-      return await within(limits.healthMs, engine.execute(statement, { properties: new Map(), variables: new Map() }));
+      return await resolvesWithin(
+        limits.healthMs,
+        engine.execute(statement, { properties: new Map(), variables: new Map() }),
+      );
     } catch {
       return false;
     }

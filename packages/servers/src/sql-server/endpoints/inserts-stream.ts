@@ -6,31 +6,31 @@ import { KafkaError } from "@samsa/client";
 import type { Engine, Inserter } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
-import { type Failure, failureOf } from "../failure.ts";
+import { errorResponseOf, type Failure } from "../failure.ts";
 import { linesOf } from "../lines-of.ts";
-import type { LongAnswer } from "../long-answer.ts";
-import { delimited, json, wantedMediaType } from "../media-types.ts";
+import { acceptedMediaType, delimited, json } from "../media-types.ts";
 import { readObject, readRow, textField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
+import type { StreamingResponse } from "../streaming-response.ts";
 
-export function serveInsertsStream(server: FastifyInstance, { callerOf, answers, limits }: SqlServerContext): void {
+export function serveInsertsStream(server: FastifyInstance, { callerOf, responses, limits }: SqlServerContext): void {
   void server.register(async (scope) => {
     // The body is streamed, and read line by line.
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser(json, async () => undefined);
     scope.post("/inserts-stream", async (request, reply) => {
-      const mediaType = wantedMediaType(request, [delimited, json]);
+      const mediaType = acceptedMediaType(request, [delimited, json]);
       // The request must survive an error, which is still sent as a response.
       const lines = linesOf(request.raw.iterator({ destroyOnReturn: false }), limits.bodyBytesMax);
       const { value: first = "" } = await lines.next();
       const target = textField(readObject(first, "The first line"), "target");
       const inserter = await inserterInto(target, callerOf(request).engine);
-      const answer = answers.open(request, reply);
-      answer.begin(reply, mediaType);
-      const acknowledgements = new Acknowledgements(answer, mediaType, limits.unreadAcknowledgementsBytesMax);
+      const response = responses.open(request, reply);
+      response.begin(reply, mediaType);
+      const acknowledgements = new Acknowledgements(response, mediaType, limits.unreadAcknowledgementsBytesMax);
       try {
         for await (const line of lines) {
-          if (answer.signal.aborted) break;
+          if (response.signal.aborted) break;
           if (line.trim() !== "") acknowledgements.add(insertLine(line));
           if (acknowledgements.count % limits.insertsInFlightMax === 0) await acknowledgements.sent;
         }
@@ -38,7 +38,7 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, answers,
         acknowledgements.add(Promise.reject(error));
       }
       await acknowledgements.sent;
-      answer.end(mediaType === json ? "]\n" : "");
+      response.end(mediaType === json ? "]\n" : "");
       // Discards the rest of the body after a line that is too long.
       request.raw.resume();
 
@@ -52,7 +52,7 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, answers,
     try {
       return await engine.inserter(target);
     } catch (error) {
-      throw KafkaError.is(error) ? error : new RequestRefused(400, failureOf(error).message);
+      throw KafkaError.is(error) ? error : new RequestRefused(400, errorResponseOf(error).message);
     }
   }
 }
@@ -62,15 +62,15 @@ class Acknowledgements {
   count = 0;
   /** Resolves when all acknowledgements have been sent, or the client has disconnected. */
   sent: Promise<void>;
-  readonly #answer: LongAnswer;
+  readonly #response: StreamingResponse;
   readonly #isArray: boolean;
   readonly #unreadBytesMax: number;
 
-  constructor(answer: LongAnswer, mediaType: string, unreadBytesMax: number) {
-    this.#answer = answer;
+  constructor(response: StreamingResponse, mediaType: string, unreadBytesMax: number) {
+    this.#response = response;
     this.#isArray = mediaType === json;
     this.#unreadBytesMax = unreadBytesMax;
-    this.sent = answer.send(this.#isArray ? "[" : "");
+    this.sent = response.send(this.#isArray ? "[" : "");
   }
 
   add(stored: Promise<void>): void {
@@ -82,7 +82,7 @@ class Acknowledgements {
     this.sent = this.sent.then(async () => {
       const text = await outcome;
       const piece = this.#isArray ? `${seq === 0 ? "" : ",\n"}${text}` : `${text}\n`;
-      await this.#answer.send(piece, this.#unreadBytesMax);
+      await this.#response.send(piece, this.#unreadBytesMax);
     });
   }
 }
@@ -91,8 +91,8 @@ class Acknowledgements {
  * An internal error that does not come from the cluster is caused by the row itself, so it is reported as status 400.
  */
 function failureOfRow(error: unknown): Failure {
-  const failure = failureOf(error);
+  const failure = errorResponseOf(error);
   return failure.error_code >= 50_000 && !KafkaError.is(error)
-    ? failureOf(new RequestRefused(400, failure.message))
+    ? errorResponseOf(new RequestRefused(400, failure.message))
     : failure;
 }

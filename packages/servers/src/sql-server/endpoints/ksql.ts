@@ -2,10 +2,10 @@
 import { type Entity, parseStatements } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { Caller, SqlServerContext } from "../context.ts";
-import { json, ksqlJson, wantedMediaType } from "../media-types.ts";
+import { acceptedMediaType, json, ksqlJson } from "../media-types.ts";
 import { type Body, sessionOf, textField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
-import { within } from "../within.ts";
+import { resolvesWithin } from "../within.ts";
 
 /** The detail code of a 400 for a statement that belongs to the query endpoint. */
 const queryEndpoint = 2;
@@ -14,7 +14,7 @@ const notCaughtUp = 1;
 
 export function serveKsql(server: FastifyInstance, { callerOf, limits }: SqlServerContext): void {
   server.post<{ Body: Body }>("/ksql", async (request, reply) => {
-    const mediaType = wantedMediaType(request, [ksqlJson, json]);
+    const mediaType = acceptedMediaType(request, [ksqlJson, json]);
     const { body } = request;
     const { engine, outcomes } = callerOf(request);
     const text = textField(body, "ksql");
@@ -23,7 +23,7 @@ export function serveKsql(server: FastifyInstance, { callerOf, limits }: SqlServ
     if (isQuery(text))
       throw new RequestRefused(400, "Send SELECT and PRINT to /query-stream or /query, not to /ksql.", queryEndpoint);
     if (typeof commandSequenceNumber === "number") {
-      const isCaughtUp = await within(limits.catchUpMs, engine.caughtUp(commandSequenceNumber));
+      const isCaughtUp = await resolvesWithin(limits.catchUpMs, engine.caughtUp(commandSequenceNumber));
       if (!isCaughtUp)
         throw new RequestRefused(503, `Statement ${commandSequenceNumber} has not been executed yet.`, notCaughtUp);
     }
@@ -38,8 +38,6 @@ export function serveKsql(server: FastifyInstance, { callerOf, limits }: SqlServ
     if (entity["@type"] !== "currentStatus" || entity.commandSequenceNumber < 0) return;
     outcomes.delete(entity.commandId);
     outcomes.set(entity.commandId, entity.commandStatus);
-    const [oldest] = outcomes.keys();
-    if (outcomes.size > limits.outcomesMax && oldest !== undefined) outcomes.delete(oldest);
   }
 }
 

@@ -5,32 +5,32 @@
 import { type QueryResult, rowJson, typeText } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
-import { failureOf } from "../failure.ts";
-import { delimited, json, wantedMediaType } from "../media-types.ts";
+import { errorResponseOf } from "../failure.ts";
+import { acceptedMediaType, delimited, json } from "../media-types.ts";
 import { printedLines } from "../printed-lines.ts";
 import { type Body, sessionOf, textField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
-import { type RowsForm, sendItems, sendRows } from "../send-items.ts";
+import { type RowsFormat, sendItems, sendRows } from "../send-items.ts";
 
-export function serveQueryStream(server: FastifyInstance, { callerOf, answers }: SqlServerContext): void {
+export function serveQueryStream(server: FastifyInstance, { callerOf, responses }: SqlServerContext): void {
   server.post<{ Body: Body }>("/query-stream", async (request, reply) => {
-    const mediaType = wantedMediaType(request, [delimited, json]);
+    const mediaType = acceptedMediaType(request, [delimited, json]);
     const text = textField(request.body, "sql");
     const session = sessionOf(request.body);
-    const answer = answers.open(request, reply);
-    const result = await callerOf(request).engine.query(text, session, answer);
+    const response = responses.open(request, reply);
+    const result = await callerOf(request).engine.query(text, session, response);
     if (result.type === "rows") {
       const form = mediaType === json ? rowsInArray(result) : rowsInLines(result);
-      await sendRows(reply, answer, result, form);
-    } else if (mediaType === delimited) await sendItems(reply, answer, { items: result.lines, form: printedLines });
+      await sendRows(reply, response, result, form);
+    } else if (mediaType === delimited) await sendItems(reply, response, { items: result.lines, form: printedLines });
     else {
-      answer.stop("PRINT returns lines.");
+      response.stop("PRINT returns lines.");
       throw new RequestRefused(406, `PRINT returns lines: the response can be ${delimited}, not ${mediaType}.`);
     }
   });
 }
 
-function rowsInLines(result: QueryResult): RowsForm {
+function rowsInLines(result: QueryResult): RowsFormat {
   const types = result.columns.map(({ type }) => type);
   return {
     mediaType: delimited,
@@ -38,11 +38,11 @@ function rowsInLines(result: QueryResult): RowsForm {
     item: ({ columns, isDeletion }) => (isDeletion ? "" : `${rowJson(columns, types)}\n`),
     message: (object) => `${object}\n`,
     end: () => "",
-    failure: (error) => `${JSON.stringify(failureOf(error))}\n`,
+    failure: (error) => `${JSON.stringify(errorResponseOf(error))}\n`,
   };
 }
 
-function rowsInArray(result: QueryResult): RowsForm {
+function rowsInArray(result: QueryResult): RowsFormat {
   const types = result.columns.map(({ type }) => type);
   return {
     mediaType: json,
@@ -50,7 +50,7 @@ function rowsInArray(result: QueryResult): RowsForm {
     item: ({ columns, isDeletion }) => (isDeletion ? "" : `,\n${rowJson(columns, types)}`),
     message: (object) => `,\n${object}`,
     end: () => "]\n",
-    failure: (error) => `,\n${JSON.stringify(failureOf(error))}]\n`,
+    failure: (error) => `,\n${JSON.stringify(errorResponseOf(error))}]\n`,
   };
 }
 

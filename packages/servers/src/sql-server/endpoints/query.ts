@@ -2,21 +2,21 @@
 import { type QueryResult, type ResultRow, rowJson, typeText } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
-import { failureOf } from "../failure.ts";
-import { json, ksqlJson, wantedMediaType } from "../media-types.ts";
+import { errorResponseOf } from "../failure.ts";
+import { acceptedMediaType, json, ksqlJson } from "../media-types.ts";
 import { printedLines } from "../printed-lines.ts";
 import { type Body, sessionOf, textField } from "../request-body.ts";
-import { type RowsForm, sendItems, sendRows } from "../send-items.ts";
+import { type RowsFormat, sendItems, sendRows } from "../send-items.ts";
 
-export function serveQuery(server: FastifyInstance, { callerOf, answers }: SqlServerContext): void {
+export function serveQuery(server: FastifyInstance, { callerOf, responses }: SqlServerContext): void {
   server.post<{ Body: Body }>("/query", async (request, reply) => {
-    const mediaType = wantedMediaType(request, [ksqlJson, json]);
+    const mediaType = acceptedMediaType(request, [ksqlJson, json]);
     const text = textField(request.body, "ksql");
     const session = sessionOf(request.body);
-    const answer = answers.open(request, reply);
-    const result = await callerOf(request).engine.query(text, session, answer);
-    if (result.type === "lines") await sendItems(reply, answer, { items: result.lines, form: printedLines });
-    else await sendRows(reply, answer, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType));
+    const response = responses.open(request, reply);
+    const result = await callerOf(request).engine.query(text, session, response);
+    if (result.type === "lines") await sendItems(reply, response, { items: result.lines, form: printedLines });
+    else await sendRows(reply, response, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType));
   });
 }
 
@@ -25,7 +25,7 @@ function isLookUp({ kind, isTable }: QueryResult): boolean {
   return kind === "pull" && isTable;
 }
 
-function rowsAlone(result: QueryResult, mediaType: string): RowsForm {
+function rowsAlone(result: QueryResult, mediaType: string): RowsFormat {
   const itemOf = rowWriter(result);
   return {
     mediaType,
@@ -33,12 +33,12 @@ function rowsAlone(result: QueryResult, mediaType: string): RowsForm {
     item: (row) => `,\n${itemOf(row)}`,
     message: (object) => `,\n${object}`,
     end: () => "]\n",
-    failure: (error) => `,\n${JSON.stringify({ errorMessage: failureOf(error) })}]\n`,
+    failure: (error) => `,\n${JSON.stringify({ errorMessage: errorResponseOf(error) })}]\n`,
   };
 }
 
 /** Each item ends with its comma, so that clients can parse each line at once. The last item is always a message. */
-function rowsWithMessage(result: QueryResult, mediaType: string): RowsForm {
+function rowsWithMessage(result: QueryResult, mediaType: string): RowsFormat {
   const itemOf = rowWriter(result);
   const { limit = Number.POSITIVE_INFINITY } = result;
   let count = 0;
@@ -51,7 +51,7 @@ function rowsWithMessage(result: QueryResult, mediaType: string): RowsForm {
     },
     message: (object) => `${object},\n`,
     end: () => `${JSON.stringify({ finalMessage: count < limit ? "Query Completed" : "Limit Reached" })}]\n`,
-    failure: (error) => `${JSON.stringify({ errorMessage: failureOf(error) })}]\n`,
+    failure: (error) => `${JSON.stringify({ errorMessage: errorResponseOf(error) })}]\n`,
   };
 }
 

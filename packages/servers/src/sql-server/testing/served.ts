@@ -3,19 +3,19 @@ import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import type { SqlServerLimits } from "../limits.ts";
 import { createSqlServer } from "../server.ts";
-import { SmallEngine } from "./small-engine.ts";
+import { FakeEngine } from "./fake-engine.ts";
 
-interface Answer {
+interface TestResponse {
   readonly status: number;
   readonly type: string | null;
   readonly body: unknown;
 }
 
 interface Served extends AsyncDisposable {
-  readonly engine: SmallEngine;
+  readonly engine: FakeEngine;
   readonly address: string;
-  get(path: string): Promise<Answer>;
-  post(path: string, body: unknown, headers?: Readonly<Record<string, string>>): Promise<Answer>;
+  get(path: string): Promise<TestResponse>;
+  post(path: string, body: unknown, headers?: Readonly<Record<string, string>>): Promise<TestResponse>;
   /** Returns the complete body of the response. */
   text(path: string, body: unknown, headers?: Readonly<Record<string, string>>): Promise<string>;
   /** Returns the lines of the response as they arrive. */
@@ -23,10 +23,10 @@ interface Served extends AsyncDisposable {
 }
 
 export async function startServer(limits: Partial<SqlServerLimits> = {}): Promise<Served> {
-  const engine = new SmallEngine();
+  const engine = new FakeEngine();
   const server = createSqlServer({ engine, limits });
   const address = await server.listen({ host: "127.0.0.1", port: 0 });
-  const ask = (path: string, body: unknown, options: RequestInit = {}) =>
+  const request = (path: string, body: unknown, options: RequestInit = {}) =>
     fetch(`${address}${path}`, {
       method: "POST",
       body: typeof body === "string" ? body : JSON.stringify(body),
@@ -35,11 +35,11 @@ export async function startServer(limits: Partial<SqlServerLimits> = {}): Promis
   return {
     engine,
     address,
-    get: async (path) => answerOf(await fetch(`${address}${path}`)),
-    post: async (path, body, headers = {}) => answerOf(await ask(path, body, { headers })),
-    text: async (path, body, headers = {}) => (await ask(path, body, { headers })).text(),
+    get: async (path) => responseOf(await fetch(`${address}${path}`)),
+    post: async (path, body, headers = {}) => responseOf(await request(path, body, { headers })),
+    text: async (path, body, headers = {}) => (await request(path, body, { headers })).text(),
     async lines(path, body, signal) {
-      const response = await ask(path, body, signal === undefined ? {} : { signal });
+      const response = await request(path, body, signal === undefined ? {} : { signal });
       const input = Readable.fromWeb(response.body as never);
       return createInterface({ input })[Symbol.asyncIterator]();
     },
@@ -49,7 +49,7 @@ export async function startServer(limits: Partial<SqlServerLimits> = {}): Promis
   };
 }
 
-async function answerOf(response: Response): Promise<Answer> {
+async function responseOf(response: Response): Promise<TestResponse> {
   const text = await response.text();
   return { status: response.status, type: response.headers.get("content-type"), body: JSON.parse(text) };
 }

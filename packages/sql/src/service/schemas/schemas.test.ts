@@ -9,7 +9,7 @@ import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
-import { createRegistryServer, signInAt } from "@samsa/servers/registry";
+import { createAuthenticator, createRegistryServer } from "@samsa/servers/registry";
 import { startNode } from "samsa";
 import { openSql } from "../../program/open-sql.ts";
 
@@ -22,7 +22,7 @@ const node = await startNode({
 });
 const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
 const registry = await openTestRegistry(new FakeSchemasTopic());
-const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
+const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
 const url = await server.listen({ host: "127.0.0.1", port: 0 });
 const kafka = new Kafka({ brokers: node.bootstrapServers });
 const service = await openSql({

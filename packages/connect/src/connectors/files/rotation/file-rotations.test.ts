@@ -9,9 +9,9 @@ import { gzipSync } from "node:zlib";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { SourceOffset, SourcePartition, TaskSettings } from "../../../connector/index.ts";
-import { isOwn, partsOf } from "../../shared-work.ts";
-import { isPattern } from "../files-of-pattern.ts";
-import { FileReadings } from "./file-readings.ts";
+import { isAssignedToTask, splitIntoTasks } from "../../shared-work.ts";
+import { isPattern } from "../file-glob.ts";
+import { FileReaders } from "./file-readers.ts";
 
 const root = fs.mkdtempSync(join(tmpdir(), "samsa-rotations-"));
 after(() => fs.rmSync(root, { recursive: true }));
@@ -26,14 +26,14 @@ class Folder implements AsyncDisposable {
   readonly #lastLine: string;
   readonly #parts: readonly TaskSettings[];
   readonly #problems = new Map<TaskSettings, string>();
-  #tasks: FileReadings[] = [];
+  #tasks: FileReaders[] = [];
   #nowMs = 0;
   #modifiedMs = Date.now();
 
   constructor(setting: string, { lastLine = "auto", tasks = 1 } = {}) {
     this.#setting = setting;
     this.#lastLine = lastLine;
-    this.#parts = partsOf(tasks);
+    this.#parts = splitIntoTasks(tasks);
   }
 
   get problem(): string {
@@ -92,9 +92,9 @@ class Folder implements AsyncDisposable {
     return this.stop();
   }
 
-  #start(task: TaskSettings): FileReadings {
+  #start(task: TaskSettings): FileReaders {
     const options = { format: "auto", key: "", encoding: "auto", delimiter: "auto", hasHeader: true, recordsMax: 2 };
-    return new FileReadings(
+    return new FileReaders(
       this.#setting,
       { ...options, lastLine: this.#lastLine, isOneOfSeveral: isPattern(this.#setting) },
       {
@@ -295,8 +295,10 @@ test("after a restart, the file source follows two rotations to names such as ap
 
 test("renaming a file so that it belongs to another task is reported", async () => {
   await using folder = new Folder("*.txt", { tasks: 2 });
-  const [first = {}] = partsOf(2);
-  const other = ["b.txt", "c.txt", "d.txt", "e.txt"].find((name) => isOwn(name, first) !== isOwn("a.txt", first));
+  const [first = {}] = splitIntoTasks(2);
+  const other = ["b.txt", "c.txt", "d.txt", "e.txt"].find(
+    (name) => isAssignedToTask(name, first) !== isAssignedToTask("a.txt", first),
+  );
   folder.write("a.txt", "one\n");
   await folder.poll();
   folder.rename("a.txt", other ?? assert.fail());

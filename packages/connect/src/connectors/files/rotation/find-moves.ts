@@ -3,13 +3,14 @@
  *
  * Invariant: a reading only continues in a file that begins with the bytes that it has read, and no two in the same.
  */
-import type { FileReading } from "../file-reading.ts";
-import type { ListedFile } from "../files-of-pattern.ts";
-import type { FilePosition } from "../followed-file.ts";
-import { isRotatedName, relatedTo, unrotatedName } from "./rotated-names.ts";
 
-export interface Move {
-  readonly reading: FileReading;
+import type { ListedFile } from "../file-glob.ts";
+import type { FileReader } from "../file-reader.ts";
+import type { FilePosition } from "../followed-file.ts";
+import { isRotatedName, rotatedNameMatcher, unrotatedName } from "./rotated-names.ts";
+
+export interface FileMove {
+  readonly reading: FileReader;
   readonly file: ListedFile;
   readonly at: FilePosition;
   /** Another reading has the file: the task had stopped before it had stored all offsets of a rotation. */
@@ -17,37 +18,37 @@ export interface Move {
 }
 
 /** `taken`: the names of the files whose readings stay. `isIncluded`: whether the setting names a file. */
-export async function findMoves(
-  displaced: readonly FileReading[],
+export async function findFileMoves(
+  displaced: readonly FileReader[],
   files: ReadonlyMap<string, ListedFile>,
   taken: ReadonlySet<string>,
   isIncluded: (filename: string) => boolean,
-): Promise<readonly Move[]> {
+): Promise<readonly FileMove[]> {
   const byId = Map.groupBy(files.values(), ({ id }) => id);
   const byUnrotatedName = Map.groupBy(files.values(), ({ filename }) => unrotatedName(filename));
-  const withId = ({ id }: FileReading): ListedFile[] => (id === undefined ? [] : (byId.get(id) ?? []));
-  const renamed = (reading: FileReading): ListedFile[] =>
+  const withId = ({ id }: FileReader): ListedFile[] => (id === undefined ? [] : (byId.get(id) ?? []));
+  const renamed = (reading: FileReader): ListedFile[] =>
     withId(reading).filter(
       ({ filename, createdMs }) =>
         isRotatedName(filename, reading.origin) ||
         (isIncluded(filename) && (createdMs !== undefined || reading.isOpen)),
     );
   // Editors and rsync replace a file by a longer copy, and some keep the original as a backup.
-  const saved = ({ filename, position }: FileReading): ListedFile[] => {
+  const saved = ({ filename, position }: FileReader): ListedFile[] => {
     const file = files.get(filename);
     return file === undefined || position === 0 ? [] : [file];
   };
-  const setAside = (reading: FileReading): ListedFile[] =>
+  const setAside = (reading: FileReader): ListedFile[] =>
     reading.hasContent && files.has(reading.filename)
-      ? withId(reading).filter(({ filename }) => relatedTo([reading.origin])(filename))
+      ? withId(reading).filter(({ filename }) => rotatedNameMatcher([reading.origin])(filename))
       : [];
   // logrotate's copytruncate, or a rotation before the offset had an id.
-  const copied = ({ filename, hasContent }: FileReading): ListedFile[] =>
+  const copied = ({ filename, hasContent }: FileReader): ListedFile[] =>
     hasContent && files.has(filename) ? (byUnrotatedName.get(unrotatedName(filename)) ?? []) : [];
   // The task has stopped after it had stored the offset of the copy.
-  const copiedBefore = (reading: FileReading): ListedFile[] => copied(reading);
+  const copiedBefore = (reading: FileReader): ListedFile[] => copied(reading);
 
-  const moves = new Map<FileReading, Move>();
+  const moves = new Map<FileReader, FileMove>();
   const names = new Set(taken);
   for (const candidatesOf of [renamed, saved, setAside, copied, copiedBefore]) {
     for (const reading of displaced.toSorted((a, b) => b.position - a.position)) {
@@ -65,10 +66,10 @@ export async function findMoves(
 }
 
 /** An offset is stored under its new name before another one replaces it under its old name. */
-function inSafeOrder(moves: readonly Move[]): Move[] {
+function inSafeOrder(moves: readonly FileMove[]): FileMove[] {
   const byOldName = new Map(moves.map((move) => [move.reading.filename, move]));
-  const ordered: Move[] = [];
-  const add = (move: Move | undefined): void => {
+  const ordered: FileMove[] = [];
+  const add = (move: FileMove | undefined): void => {
     if (move === undefined || !byOldName.delete(move.reading.filename)) return;
     add(byOldName.get(move.file.filename));
     ordered.push(move);

@@ -1,13 +1,14 @@
 /** The messages for lines that may be missing or doubled, because a file has left no trace that can be followed. */
-import type { FileReading } from "../file-reading.ts";
-import type { ListedFile } from "../files-of-pattern.ts";
+
+import type { ListedFile } from "../file-glob.ts";
+import type { FileReader } from "../file-reader.ts";
 import { isCompressedName, isRotatedName, unrotatedName } from "./rotated-names.ts";
 
 /**
  * For a reading whose file is gone or overwritten, and not open. Returns undefined if the file was read to its end and
  * no more lines were expected.
  */
-export function lossOf(reading: FileReading, files: ReadonlyMap<string, ListedFile>): string | undefined {
+export function lostLinesMessage(reading: FileReader, files: ReadonlyMap<string, ListedFile>): string | undefined {
   const { filename, origin, position } = reading;
   const names = [...files.keys()];
   const compressed = reading.isRotated ? undefined : names.find((name) => isCompressedName(name, origin));
@@ -24,13 +25,13 @@ export function lossOf(reading: FileReading, files: ReadonlyMap<string, ListedFi
   return `${filename} was truncated, and no copy has all ${position} bytes that were read. Lines that were written just before may be missing, and a shorter copy that matches the pattern is read again. Rotate by renaming, not with copytruncate.`;
 }
 
-export const doubledLines = ({ filename, position }: FileReading, renamed: string): string =>
+export const duplicateLinesMessage = ({ filename, position }: FileReader, renamed: string): string =>
   `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
 
-export const unfinishedFormer = (filename: string): string =>
+export const unfinishedFileMessage = (filename: string): string =>
   `${filename} was replaced, and the connector stopped while it read the rest of the old file. Those lines are missing. If they exist in another file, add that to the connector's files.`;
 
-export const unreadCopy = (filename: string, copy: string): string =>
+export const unreadCopyMessage = (filename: string, copy: string): string =>
   `${filename} was copied and truncated before any of it was read. The lines of ${copy} are missing; add that file to the connector's files.`;
 
 export const isRotationOf = (filename: string, origin: string): boolean =>

@@ -6,7 +6,7 @@ export function unrotatedName(filename: string): string {
 }
 
 /** Returns whether a name begins like an original without its extension, as `app.log.old` and `app-1.log` do. */
-export function relatedTo(originals: readonly string[]): (filename: string) => boolean {
+export function rotatedNameMatcher(originals: readonly string[]): (filename: string) => boolean {
   const stems = new Set(originals.map((original) => unrotatedName(original).replace(/(?<=[^/\\])\.[^./\\]*$/, "")));
   const lengths = [...new Set(Array.from(stems, ({ length }) => length))];
   return (filename) => lengths.some((length) => stems.has(filename.slice(0, length)));
@@ -15,7 +15,7 @@ export function relatedTo(originals: readonly string[]): (filename: string) => b
 /** The backups of editors, such as `app.log~`, get no number. */
 export function isRotatedName(filename: string, original: string): boolean {
   const shape = (name: string): string => name.replace(/[._-]?\d[\d_T-]*/g, "");
-  return filename !== original && relatedTo([original])(filename) && shape(filename) === shape(original);
+  return filename !== original && rotatedNameMatcher([original])(filename) && shape(filename) === shape(original);
 }
 
 export function isCompressedName(filename: string, original: string): boolean {

@@ -4,7 +4,7 @@
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import type { Database } from "../database.ts";
-import { type BinlogIdentity, fileNumber, resetAdvice } from "../position.ts";
+import { type BinlogIdentity, fileNumber, resetOffsetsHint } from "../position.ts";
 import type { OpenStream } from "./event-groups.ts";
 
 const firstEventPos = 4;
@@ -25,13 +25,13 @@ export async function checkedIdentity(
   // A cluster that is bootstrapped from its own data can also get a new UUID, so this is not refused.
   if (stored?.cluster !== undefined && stored.cluster !== cluster)
     addDifference(
-      `The Galera cluster ${cluster} has replaced ${stored.cluster}. Unless it has the same transactions, changes are missing. ${resetAdvice}`,
+      `The Galera cluster ${cluster} has replaced ${stored.cluster}. Unless it has the same transactions, changes are missing. ${resetOffsetsHint}`,
     );
   // A replica has its own files, and its GTIDs name the server that wrote them.
   if (stored?.serverId !== serverId || !(await isReplaced(open, stored, current))) return current;
   if (await continuesGtids(database, file)) return current;
   throw new ConfigurationRefused(
-    `The binlog is not the one that was read before: the server was recreated, or RESET MASTER has deleted it. ${resetAdvice}`,
+    `The binlog is not the one that was read before: the server was recreated, or RESET MASTER has deleted it. ${resetOffsetsHint}`,
   );
 }
 

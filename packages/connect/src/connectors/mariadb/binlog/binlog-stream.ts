@@ -4,7 +4,7 @@ import { reasonOf } from "../../../connect-error.ts";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { valueBytes } from "../../../connector/value-bytes.ts";
 import { connectionOptions, sessionTimeouts } from "../database.ts";
-import { type BinlogPosition, resetAdvice } from "../position.ts";
+import { type BinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { Address } from "../settings.ts";
 import { type BinlogEvent, EventDecoder } from "./binlog-events.ts";
 import type { CharacterSets } from "./table-map.ts";
@@ -147,6 +147,6 @@ function readable(error: unknown): unknown {
   const reason = reasonOf(error);
   if (!lostPosition.test(reason)) return error;
   return new ConfigurationRefused(
-    `The server no longer has the changes since the last one that was read: ${reason}. ${resetAdvice}`,
+    `The server no longer has the changes since the last one that was read: ${reason}. ${resetOffsetsHint}`,
   );
 }

@@ -5,7 +5,7 @@
  * position lists the prepared ones, so that their rows are found after a restart.
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { type BinlogPosition, isAtOrAfter, type Position, type Prepared, resetAdvice } from "../position.ts";
+import { type BinlogPosition, isAtOrAfter, type Position, type Prepared, resetOffsetsHint } from "../position.ts";
 import { type EventGroup, EventGroups, type GroupEvent, type OpenStream } from "./event-groups.ts";
 
 export interface TransactionEvent extends GroupEvent {
@@ -69,7 +69,9 @@ export class CommittedTransactions {
   #hold(xid: string, group: EventGroup): void {
     const others = this.#prepared.filter((each) => each.xid !== xid);
     if (others.length === preparedMax)
-      throw new ConfigurationRefused(`More than ${preparedMax} XA transactions are prepared at once. ${resetAdvice}`);
+      throw new ConfigurationRefused(
+        `More than ${preparedMax} XA transactions are prepared at once. ${resetOffsetsHint}`,
+      );
     this.#prepared = [...others, { xid, gtid: group.gtid, ...group.start }];
     this.#held.delete(xid);
     const heldBytes = [...this.#held.values()].reduce((sum, { bytes }) => sum + bytes, group.bytes);
@@ -102,7 +104,9 @@ export class CommittedTransactions {
       if (last !== undefined) break;
       end = start;
     }
-    throw new ConfigurationRefused(`The binlog commits the XA transaction ${xid}, but lacks its rows. ${resetAdvice}`);
+    throw new ConfigurationRefused(
+      `The binlog commits the XA transaction ${xid}, but lacks its rows. ${resetOffsetsHint}`,
+    );
   }
 
   async *#eventsOf(group: EventGroup): AsyncGenerator<TransactionEvent, void, undefined> {

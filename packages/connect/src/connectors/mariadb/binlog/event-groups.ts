@@ -5,7 +5,7 @@
  * is read twice.
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { type BinlogPosition, isAtOrAfter, resetAdvice, withGtid } from "../position.ts";
+import { type BinlogPosition, isAtOrAfter, resetOffsetsHint, withGtid } from "../position.ts";
 import type { BinlogEvent } from "./binlog-events.ts";
 import type { EventStream } from "./binlog-stream.ts";
 
@@ -127,7 +127,7 @@ export class EventGroups {
         const first = savepoints.get(folded(statement.name));
         if (first === undefined)
           throw new ConfigurationRefused(
-            `The transaction ${begin.gtid} rolls back to the unknown savepoint ${statement.name}. ${resetAdvice}`,
+            `The transaction ${begin.gtid} rolls back to the unknown savepoint ${statement.name}. ${resetOffsetsHint}`,
           );
         undo(first, number);
       }
@@ -143,7 +143,7 @@ export class EventGroups {
     for (let number = 1; ; number++) {
       const { event, bytes } = await this.#nextEvent();
       if (event.type === "begin" || event.type === "rotate")
-        throw new ConfigurationRefused(`The transaction ${begin.gtid} has no end in the binlog. ${resetAdvice}`);
+        throw new ConfigurationRefused(`The transaction ${begin.gtid} has no end in the binlog. ${resetOffsetsHint}`);
       yield { groupEvent: { event, number, pos }, size: bytes };
       pos = event.end || pos;
       if (outcomeOf(event) !== undefined || (begin.isStandalone && event.type !== "harmless")) break;
@@ -175,5 +175,5 @@ export function unknownEvent(event: BinlogEvent, { file, pos }: Omit<BinlogPosit
   const code = event.type === "unknown" ? event.code : event.type;
   const what =
     code === incident ? "an incident: the server has not logged some changes" : `an unexpected event (${code})`;
-  return new ConfigurationRefused(`At position ${pos} of ${file}, the binlog has ${what}. ${resetAdvice}`);
+  return new ConfigurationRefused(`At position ${pos} of ${file}, the binlog has ${what}. ${resetOffsetsHint}`);
 }

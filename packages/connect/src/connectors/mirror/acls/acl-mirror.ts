@@ -6,13 +6,13 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { reasonOf } from "../../../connect-error.ts";
 import type { SourceBatch, SourceContext, SourceOffset, SourcePartition } from "../../../connector/index.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
-import type { flowSettings, Move } from "../settings.ts";
+import type { flowSettings, MigrationOptions } from "../settings.ts";
 import {
   type Acl,
+  coversWorkerNames,
   entriesFor,
   entryKey,
-  isWide,
-  literal,
+  literalResource,
   movedResources,
   type Resource,
   resourceKey,
@@ -25,10 +25,10 @@ export interface AclMirrorOptions {
   readonly context: Pick<SourceContext<typeof flowSettings>, "config" | "kafka" | "offsetOf" | "logger">;
   readonly source: Kafka;
   readonly policy: ReplicationPolicy;
-  readonly move: Move | undefined;
+  readonly move: MigrationOptions | undefined;
 }
 
-export interface CopiedAcls {
+export interface MirroredAcls {
   /** The offsets to store. */
   readonly batches: readonly SourceBatch[];
   readonly problem?: string;
@@ -51,7 +51,7 @@ export class AclMirror {
   }
 
   /** Never rejects. */
-  async copy(topics: readonly string[]): Promise<CopiedAcls> {
+  async copy(topics: readonly string[]): Promise<MirroredAcls> {
     try {
       return { batches: await this.#copy(topics) };
     } catch (error) {
@@ -103,7 +103,7 @@ export class AclMirror {
       const copied = this.#copiedTo(key);
       if (acl !== undefined && copied !== undefined) add(acl, copied.name);
     }
-    for (const topic of topics) add(literal("TOPIC", this.#options.policy.remoteTopic(topic)), topic);
+    for (const topic of topics) add(literalResource("TOPIC", this.#options.policy.remoteTopic(topic)), topic);
     for (const resource of await this.#moved(acls)) add(resource);
     return resources;
   }
@@ -112,7 +112,7 @@ export class AclMirror {
     const { source, move } = this.#options;
     if (move === undefined) return [];
     const { groups, transactions } = source.admin();
-    const listsIds = acls.some((acl) => acl.resourceType === "TRANSACTIONAL_ID" && isWide(acl));
+    const listsIds = acls.some((acl) => acl.resourceType === "TRANSACTIONAL_ID" && coversWorkerNames(acl));
     return movedResources(acls, {
       groups: (await groups.list()).map(({ groupId }) => groupId).filter(move.isGroupSelected),
       transactionalIds: listsIds ? (await transactions.list()).map(({ transactionalId }) => transactionalId) : [],

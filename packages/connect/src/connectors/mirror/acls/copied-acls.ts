@@ -22,7 +22,7 @@ export function entryKey({ permissionType, operation, host, principal }: Entry):
 }
 
 /** Whether the pattern covers the workers' names. It is copied for each name that it covers, not as a pattern. */
-export function isWide({ patternType, resourceName }: Resource): boolean {
+export function coversWorkerNames({ patternType, resourceName }: Resource): boolean {
   if (patternType === "LITERAL") return resourceName === "*" || resourceName.startsWith(workersPrefix);
   return workersPrefix.startsWith(resourceName) || resourceName.startsWith(workersPrefix);
 }
@@ -41,7 +41,7 @@ export function entriesFor(resource: Resource, acls: readonly Acl[], isMove: boo
     const entry = { principal, host, operation, permissionType };
     const isOwn = resourceKey(acl) === resourceKey(resource);
     if (permissionType === "DENY") return [entry];
-    if (isMove) return isOwn || resource.resourceType === "TOPIC" || isWide(acl) ? [entry] : [];
+    if (isMove) return isOwn || resource.resourceType === "TOPIC" || coversWorkerNames(acl) ? [entry] : [];
     if (!isOwn || operation === "WRITE") return [];
     return [{ ...entry, operation: operation === "ALL" ? "READ" : operation }];
   });
@@ -57,19 +57,19 @@ export interface MovedNames {
 /** The groups and transactional ids whose ACLs a move copies. */
 export function movedResources(acls: readonly Acl[], names: MovedNames): Resource[] {
   const existing = [
-    ...names.groups.map((name) => literal("GROUP", name)),
-    ...names.transactionalIds.map((name) => literal("TRANSACTIONAL_ID", name)),
-  ].filter((resource) => !isWide(resource));
+    ...names.groups.map((name) => literalResource("GROUP", name)),
+    ...names.transactionalIds.map((name) => literalResource("TRANSACTIONAL_ID", name)),
+  ].filter((resource) => !coversWorkerNames(resource));
   const patterns = acls.filter((acl) => {
-    if (isWide(acl)) return false;
+    if (coversWorkerNames(acl)) return false;
     if (acl.resourceType !== "GROUP") return acl.resourceType === "TRANSACTIONAL_ID";
     const isSelected = names.isGroupSelected(acl.resourceName) || existing.some((group) => covers(acl, group));
     return isSelected || acl.permissionType === "DENY";
   });
-  const wide = acls.filter(isWide);
+  const wide = acls.filter(coversWorkerNames);
   return [...patterns, ...existing.filter((resource) => wide.some((acl) => covers(acl, resource)))];
 }
 
-export function literal(resourceType: Resource["resourceType"], resourceName: string): Resource {
+export function literalResource(resourceType: Resource["resourceType"], resourceName: string): Resource {
   return { resourceType, patternType: "LITERAL", resourceName };
 }

@@ -7,11 +7,11 @@ import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import { reasonOf } from "../../../connect-error.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
-import { isOwn } from "../../shared-work.ts";
+import { isAssignedToTask } from "../../shared-work.ts";
+import { createInternalTopic, InternalTopic, nonZeroTopicId } from "../internal-topics.ts";
 import { type Checkpoint, checkpointRecord, readCheckpoint, readOffsetSync } from "../mirror-records.ts";
-import { createOwnTopic, knownId, OwnTopic } from "../own-topics.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
-import { type flowSettings, type groupSettings, type Move, policyOf, selection } from "../settings.ts";
+import { type flowSettings, type groupSettings, type MigrationOptions, nameFilter, policyOf } from "../settings.ts";
 import { OffsetSyncs } from "./offset-syncs.ts";
 
 type Context = SourceContext<typeof flowSettings & typeof groupSettings>;
@@ -36,30 +36,30 @@ export class GroupMirror {
   #nextRefreshMs = 0;
   #nextCommitMs = 0;
 
-  constructor(context: Context, source: Kafka, move?: Move) {
+  constructor(context: Context, source: Kafka, move?: MigrationOptions) {
     const { config } = context;
     this.#context = context;
     this.#source = source;
     this.#policy = policyOf(config, move);
-    this.#isGroupSelected = selection(config.groups, config["groups.exclude"]);
-    this.#isTopicSelected = selection(config.topics, config["topics.exclude"]);
+    this.#isGroupSelected = nameFilter(config.groups, config["groups.exclude"]);
+    this.#isTopicSelected = nameFilter(config.topics, config["topics.exclude"]);
   }
 
   async *run(): AsyncGenerator<SourceBatch, void, undefined> {
     const { signal, config, kafka: target, logger, sleep } = this.#context;
     const { checkpointsTopic } = this.#policy;
-    await createOwnTopic(target, logger, checkpointsTopic, config["checkpoints.topic.replication.factor"]);
+    await createInternalTopic(target, logger, checkpointsTopic, config["checkpoints.topic.replication.factor"]);
     const isAtSource = config["offset-syncs.topic.location"].toLowerCase() === "source";
     const syncsTopic = this.#policy.offsetSyncsTopic(
       config[isAtSource ? "target.cluster.alias" : "source.cluster.alias"],
     );
     const kafka = isAtSource ? this.#source : target;
     // The connector for topics may create it later.
-    await createOwnTopic(kafka, logger, syncsTopic, -1);
-    const syncs = new OwnTopic(kafka, syncsTopic, (record) =>
+    await createInternalTopic(kafka, logger, syncsTopic, -1);
+    const syncs = new InternalTopic(kafka, syncsTopic, (record) =>
       this.#replay(record, (binary) => this.#syncs.add(readOffsetSync(binary))),
     );
-    const checkpoints = new OwnTopic(target, checkpointsTopic, (record) =>
+    const checkpoints = new InternalTopic(target, checkpointsTopic, (record) =>
       this.#replay(record, (binary) => this.#remember(readCheckpoint(binary))),
     );
     try {
@@ -185,7 +185,7 @@ export class GroupMirror {
       // Groups without members that only commit offsets have no protocol type.
       .filter(({ protocolType }) => protocolType === "consumer" || protocolType === "")
       .map(({ groupId }) => groupId)
-      .filter((group) => this.#isGroupSelected(group) && isOwn(group, this.#context.task));
+      .filter((group) => this.#isGroupSelected(group) && isAssignedToTask(group, this.#context.task));
   }
 
   /** A group with members in the target has moved, and so has one that is past its last checkpoint there. */
@@ -213,7 +213,7 @@ export class GroupMirror {
 /** Topics that do not exist are missing. */
 async function idsOf(kafka: Kafka, topics: readonly string[]): Promise<ReadonlyMap<string, string | undefined>> {
   const found = topics.length === 0 ? [] : await kafka.admin().topics.describe(topics);
-  return new Map(found.flatMap((topic) => (topic.error === undefined ? [[topic.name, knownId(topic.id)]] : [])));
+  return new Map(found.flatMap((topic) => (topic.error === undefined ? [[topic.name, nonZeroTopicId(topic.id)]] : [])));
 }
 
 /** The first and the end offsets, by partition. Unavailable partitions are missing. */

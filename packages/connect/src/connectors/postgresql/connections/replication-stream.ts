@@ -32,7 +32,7 @@ interface ByteStream {
   destroy(): unknown;
 }
 
-export interface Received {
+export interface ReplicationMessage {
   /** Undefined for a keepalive. */
   readonly message: LogicalMessage | undefined;
   /** Where the message begins in the write-ahead log; for a keepalive, how far PostgreSQL has sent everything. */
@@ -50,7 +50,7 @@ export class ReplicationStream {
   readonly #sql: Sql;
   readonly #stream: ByteStream;
   readonly #clock: Clock;
-  #held: Received[] = [];
+  #held: ReplicationMessage[] = [];
   #heldBytes = 0;
   #wake: (() => void) | undefined;
   #failure: Error | undefined;
@@ -104,7 +104,7 @@ export class ReplicationStream {
   }
 
   /** Resolves with all that has come, at least one message. Rejects when the connection has ended. */
-  async next(): Promise<readonly Received[]> {
+  async next(): Promise<readonly ReplicationMessage[]> {
     while (this.#held.length === 0) {
       if (this.#failure !== undefined) throw this.#failure;
       await new Promise<void>((resolve) => {
@@ -126,8 +126,8 @@ export class ReplicationStream {
   }
 
   /** PostgreSQL answers with a keepalive. */
-  askForPosition(): void {
-    this.#sendStatus({ isAnswerWanted: true });
+  requestPosition(): void {
+    this.#sendStatus({ isReplyRequested: true });
   }
 
   async close(): Promise<void> {
@@ -170,13 +170,13 @@ export class ReplicationStream {
     });
   }
 
-  #sendStatus({ isAnswerWanted } = { isAnswerWanted: false }): void {
+  #sendStatus({ isReplyRequested } = { isReplyRequested: false }): void {
     if (this.#failure !== undefined || !this.#stream.writable) return;
     const status = Buffer.alloc(34);
     status.writeUInt8(standbyStatus ?? 0, 0);
     for (const at of [1, 9, 17]) status.writeBigUInt64BE(this.#confirmedLsn, at);
     status.writeBigInt64BE(BigInt(this.#clock.nowMs()) * 1000n - postgresEpochUs, 25);
-    status.writeUInt8(isAnswerWanted ? 1 : 0, 33);
+    status.writeUInt8(isReplyRequested ? 1 : 0, 33);
     this.#stream.write(status);
   }
 }

@@ -6,7 +6,7 @@
  */
 import type { SourceRecord } from "../../../connector/index.ts";
 import { tableText } from "../catalog/table-catalog.ts";
-import type { Received } from "../connections/replication-stream.ts";
+import type { ReplicationMessage } from "../connections/replication-stream.ts";
 import type { Change, LogicalMessage } from "../pgoutput.ts";
 import type { PartialTransaction, Position } from "../position.ts";
 import type { Origin } from "../records/change-records.ts";
@@ -54,7 +54,7 @@ export class ChangeReader {
     this.#options = options;
   }
 
-  async *read(received: readonly Received[]): AsyncGenerator<ChangeBatch> {
+  async *read(received: readonly ReplicationMessage[]): AsyncGenerator<ChangeBatch> {
     const { pending, shapes, untilVisible } = this.#options;
     for (const { message, lsn } of received) {
       if (message === undefined) {

@@ -5,13 +5,14 @@
  * committed offset before it is published, so a connector that is killed between the two reads its rows later; only the
  * loop in `#follow` yields batches, so their positions never go back.
  */
+import { sleep } from "@samsa/env";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
 import { hasRecords } from "../../debezium/earlier-rows.ts";
-import { Merged } from "../../merged.ts";
+import { MergedSources } from "../../merged.ts";
 import { tableText } from "../catalog/table-catalog.ts";
 import type { Address } from "../connections/address.ts";
 import { Database } from "../connections/database.ts";
-import { type Received, ReplicationStream } from "../connections/replication-stream.ts";
+import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
 import { offsetOf, type Position, positionOf } from "../position.ts";
 import { olderTransactions, Publication } from "../replication/publication.ts";
 import { Slot } from "../replication/slot.ts";
@@ -23,9 +24,9 @@ import {
   storedPosition,
 } from "../replication/start-position.ts";
 import { type definitions, topicPrefix } from "../settings.ts";
-import { type ReadingParts, readingParts } from "./reading-parts.ts";
+import { createReaderComponents, type ReaderComponents } from "./reading-parts.ts";
+import type { DiscoveredTable } from "./table-discovery.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
-import type { SurveyedTable } from "./table-survey.ts";
 
 /** How often the connector looks for new and altered tables. */
 const surveyIntervalMs = 5000;
@@ -37,13 +38,13 @@ const pollMs = 100;
 type Context = SourceContext<typeof definitions>;
 
 type Item =
-  | { readonly type: "changes"; readonly received: readonly Received[] }
+  | { readonly type: "changes"; readonly received: readonly ReplicationMessage[] }
   | { readonly type: "rows"; readonly entries: readonly SnapshotEntry[] }
   | { readonly type: "survey" }
   /** Its producer continues when the items before it are processed. */
   | { readonly type: "barrier" };
 
-interface Running extends ReadingParts {
+interface Running extends ReaderComponents {
   readonly stream: ReplicationStream;
 }
 
@@ -91,23 +92,22 @@ export class DatabaseReading {
     this.#committedUnfinished = new Set(position.unfinished);
     try {
       const isFirst = stored === undefined;
-      const parts = readingParts(context, this.#replication, { ...this.#options, position, isFirst });
+      const parts = createReaderComponents(context, this.#replication, { ...this.#options, position, isFirst });
       const loss = isFirst ? undefined : await possibleLoss(this.#replication.slot, offset);
       if (loss !== undefined) parts.status.addDifference(loss);
       yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
       yield* this.#follow(parts);
     } finally {
       if (context.signal.aborted && context.config["slot.drop.on.stop"]) {
-        const sleep = (delayMs: number) => new Promise<void>((resolve) => context.clock.setTimer(delayMs, resolve));
-        await this.#replication.slot.drop(context.name, sleep);
+        await this.#replication.slot.drop(context.name, (delayMs) => sleep(context.clock, delayMs));
       }
     }
   }
 
-  async *#follow(parts: ReadingParts): AsyncGenerator<SourceBatch> {
+  async *#follow(parts: ReaderComponents): AsyncGenerator<SourceBatch> {
     const { config, clock, name, signal } = this.#context;
     const { slot, publication } = this.#replication;
-    const items = new Merged<Item>();
+    const items = new MergedSources<Item>();
     const stop = () => items.fail(signal.reason);
     signal.addEventListener("abort", stop);
     if (signal.aborted) stop();
@@ -182,7 +182,7 @@ export class DatabaseReading {
   async *#snapshots(running: Running): AsyncGenerator<Item> {
     const { loading, survey } = running;
     const { database, publication } = this.#replication;
-    const unread = (): SurveyedTable[] =>
+    const unread = (): DiscoveredTable[] =>
       survey.readable.filter((table) => loading.has(table) && this.#committedUnfinished.has(tableText(table)));
     for (;;) {
       await this.#sleep(pollMs);
@@ -205,7 +205,7 @@ export class DatabaseReading {
   }
 
   /** Returns false if the snapshot was too early. */
-  async *#rowsOf(tables: readonly SurveyedTable[], running: Running): AsyncGenerator<Item, boolean> {
+  async *#rowsOf(tables: readonly DiscoveredTable[], running: Running): AsyncGenerator<Item, boolean> {
     const { stream, changes, loading, shapes } = running;
     const { config, name, kafka } = this.#context;
     const { database, address } = this.#options;
@@ -217,7 +217,7 @@ export class DatabaseReading {
     // Its commit is behind the snapshot, so the stream gets there also if nobody else writes.
     await database.query("SELECT pg_logical_emit_message(true, 'samsa', 'snapshot')::text");
     while (changes.position.lsn < snapshot.untilLsn) {
-      stream.askForPosition();
+      stream.requestPosition();
       await this.#sleep(pollMs);
     }
     loading.beginRows();
@@ -236,7 +236,7 @@ export class DatabaseReading {
 const surveyNow: readonly Item[] = [{ type: "survey" }, { type: "barrier" }];
 
 /** Changes may have outdated a row since it was read, so this is decided when it is written. */
-function recordsOf(entry: SnapshotEntry, { loading, records }: ReadingParts): readonly SourceRecord[] {
+function recordsOf(entry: SnapshotEntry, { loading, records }: ReaderComponents): readonly SourceRecord[] {
   if (entry.type === "end") return loading.finish(entry.table);
   if (entry.type === "truncate") return [records.ofTruncate(entry.shape, entry.origin)];
   const { shape, tuple, origin } = entry;

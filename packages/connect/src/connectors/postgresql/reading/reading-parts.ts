@@ -17,14 +17,14 @@ import { LoadingTables } from "./loading-tables.ts";
 import { PendingChanges } from "./pending-changes.ts";
 import { reselect } from "./reselect.ts";
 import { Shapes } from "./shapes.ts";
-import { TableSurvey } from "./table-survey.ts";
+import { TableDiscovery } from "./table-discovery.ts";
 
 /** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */
 const lockTimeoutInSnapshotMs = 10_000;
 
-export interface ReadingParts {
+export interface ReaderComponents {
   readonly loading: LoadingTables;
-  readonly survey: TableSurvey;
+  readonly survey: TableDiscovery;
   readonly status: SourceStatus;
   readonly shapes: Shapes;
   readonly records: ChangeRecords;
@@ -39,18 +39,18 @@ interface PartsOptions {
   readonly version: string;
 }
 
-export function readingParts(
+export function createReaderComponents(
   context: SourceContext<typeof definitions>,
   { database, publication, user }: Replication,
   { position, isFirst, address, version }: PartsOptions,
-): ReadingParts {
+): ReaderComponents {
   const { config, name, clock, logger, sleep } = context;
   const prefix = topicPrefix(config, name);
   const warn = warnOnce(logger);
   const loading = new LoadingTables(position.unfinished);
   const status = new SourceStatus(context, { owner: { server: prefix }, warn, isFirst });
   const addDifference = (text: string): void => status.addDifference(text);
-  const survey = new TableSurvey(context, { database, publication, loading, status, user });
+  const survey = new TableDiscovery(context, { database, publication, loading, status, user });
   const shapes = new Shapes({
     database,
     settings: shapeSettings(config, prefix),

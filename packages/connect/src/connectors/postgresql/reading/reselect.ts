@@ -8,7 +8,7 @@ import { findRoot, listColumns, quotedName, quotedTable } from "../catalog/table
 import type { Database } from "../connections/database.ts";
 import type { Tuple } from "../pgoutput.ts";
 import type { TableShape } from "../records/table-shape.ts";
-import { hiddenRows } from "../table-problems.ts";
+import { rowSecurityProblem } from "../table-problems.ts";
 
 export interface IncompleteRows {
   readonly shape: TableShape;
@@ -27,7 +27,7 @@ export async function reselect(
 ): Promise<readonly (Tuple | undefined)[]> {
   const table = await findRoot(database, shape.tableId);
   if (table === undefined) return [];
-  if (table.hidesRows) throw new Error(hiddenRows(table, user));
+  if (table.hidesRows) throw new Error(rowSecurityProblem(table, user));
   const catalog = await listColumns(database, [shape.tableId]);
   const currentOf = (index: number) =>
     catalog.find(({ position }) => position === shape.columns[index]?.current?.position);
@@ -41,10 +41,10 @@ export async function reselect(
     conditions.push(isSameType ? `${column} = ${given}::${current.typeName}` : `${column}::text = ${given}`);
   }
   // The codec could not read a value of another type.
-  const wanted = missing.filter((index) => currentOf(index)?.typeId === shape.columns[index]?.typeId);
-  if (wanted.length === 0) return [];
+  const requested = missing.filter((index) => currentOf(index)?.typeId === shape.columns[index]?.typeId);
+  if (requested.length === 0) return [];
   const rows = await database.textRows(
-    `SELECT k.position, ${wanted.map((index) => `t.${quotedName(currentOf(index)?.name ?? "")}`).join(", ")}
+    `SELECT k.position, ${requested.map((index) => `t.${quotedName(currentOf(index)?.name ?? "")}`).join(", ")}
        FROM jsonb_array_elements($1::text::jsonb) WITH ORDINALITY AS k (key, position),
             LATERAL (SELECT * FROM ${table.isPartitioned ? "" : "ONLY "}${quotedTable(table)} t
                       WHERE ${conditions.join(" AND ")} LIMIT 1) t`,
@@ -54,7 +54,7 @@ export async function reselect(
   const completed: Tuple[] = [];
   for (const [position, ...values] of rows) {
     const tuple = [...(tuples[Number(position) - 1] ?? [])];
-    for (const [at, index] of wanted.entries()) tuple[index] = values[at];
+    for (const [at, index] of requested.entries()) tuple[index] = values[at];
     completed[Number(position) - 1] = tuple;
   }
   return completed;

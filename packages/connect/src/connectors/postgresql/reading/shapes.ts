@@ -13,12 +13,12 @@ import type { Relation } from "../pgoutput.ts";
 import { layoutOfCatalog, layoutOfRelation, type RowLayout } from "../records/row-layout.ts";
 import { type ShapeSettings, shapeOfTable, type TableShape } from "../records/table-shape.ts";
 import { droppedTable, lostPartition } from "../table-problems.ts";
-import type { SurveyedTable, TableSurvey } from "./table-survey.ts";
+import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 
 export interface ShapesOptions {
   readonly database: Database;
   readonly settings: ShapeSettings;
-  readonly survey: Pick<TableSurvey, "remembered">;
+  readonly survey: Pick<TableDiscovery, "remembered">;
   isRead(table: TableName): boolean;
   addDifference(text: string): void;
 }
@@ -34,7 +34,7 @@ export class Shapes {
   }
 
   /** The columns of a snapshot are those that the table's changes have. */
-  ofCatalog(table: SurveyedTable, catalog: readonly CatalogColumn[]): Promise<TableShape> {
+  ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<TableShape> {
     const { settings, addDifference } = this.#options;
     const listed = table.published?.columns;
     let columns = catalog.filter(({ name }) => listed?.includes(name) ?? true);

@@ -7,7 +7,7 @@ import type { Origin } from "../records/change-records.ts";
 import type { TableShape } from "../records/table-shape.ts";
 import { rowFilter } from "../replication/publication.ts";
 import type { Shapes } from "./shapes.ts";
-import type { SurveyedTable } from "./table-survey.ts";
+import type { DiscoveredTable } from "./table-discovery.ts";
 
 const batchBytesMax = 4 * 1024 * 1024;
 /** PostgreSQL's errors for a table or schema that does not exist. */
@@ -64,7 +64,7 @@ export class TableSnapshot {
    * A table that was altered since the snapshot's start gets no entry. One row is held back until it is known whether it
    * is the last one, since Debezium marks it.
    */
-  async *read(tables: readonly SurveyedTable[], reading: SnapshotReading): AsyncGenerator<readonly SnapshotEntry[]> {
+  async *read(tables: readonly DiscoveredTable[], reading: SnapshotReading): AsyncGenerator<readonly SnapshotEntry[]> {
     let held: Row | undefined;
     let behindHeld: SnapshotEntry[] = [];
     let isFirst = true;
@@ -104,7 +104,7 @@ export class TableSnapshot {
   }
 
   /** Returns undefined if the table was altered. A table that was rewritten looks empty to an older snapshot. */
-  async #lock(table: SurveyedTable, { database, shapes }: SnapshotReading): Promise<TableShape | undefined> {
+  async #lock(table: DiscoveredTable, { database, shapes }: SnapshotReading): Promise<TableShape | undefined> {
     try {
       await this.#transaction.query(`LOCK ${fromOf(table)} IN ACCESS SHARE MODE`);
     } catch (error) {
@@ -118,7 +118,7 @@ export class TableSnapshot {
     return shapes.ofCatalog(table, await listColumns(database, [table.id]));
   }
 
-  async #rowsOf(table: SurveyedTable, shape: TableShape, rowsMax: number): Promise<AsyncIterable<readonly Tuple[]>> {
+  async #rowsOf(table: DiscoveredTable, shape: TableShape, rowsMax: number): Promise<AsyncIterable<readonly Tuple[]>> {
     const isNeeded = (index: number): boolean => shape.identity.length === 0 || shape.identity.includes(index);
     const columns = shape.columns.map(({ name, codec }, index) =>
       codec || isNeeded(index) ? quotedName(name) : "NULL",
@@ -130,10 +130,10 @@ export class TableSnapshot {
 }
 
 /** Tables that inherit from this one are read by themselves. */
-const fromOf = (table: SurveyedTable): string => `${table.isPartitioned ? "" : "ONLY "}${quotedTable(table)}`;
+const fromOf = (table: DiscoveredTable): string => `${table.isPartitioned ? "" : "ONLY "}${quotedTable(table)}`;
 
 /** The files and columns of a table and its partitions, as the connection's snapshot sees them. */
-async function definitionOf(database: Database, { id }: SurveyedTable): Promise<string> {
+async function definitionOf(database: Database, { id }: DiscoveredTable): Promise<string> {
   const files = await database.query(
     `WITH RECURSIVE tree (id) AS (SELECT $1::text::oid UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = id)
      SELECT relname, relnamespace, relfilenode FROM pg_class JOIN tree ON oid = id ORDER BY oid`,

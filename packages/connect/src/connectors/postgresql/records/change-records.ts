@@ -4,7 +4,7 @@ import type { SourceRecord } from "../../../connector/index.ts";
 import type { snapshotMarks } from "../../debezium/envelope-schema.ts";
 import { tableText } from "../catalog/table-catalog.ts";
 import type { Change, Tuple } from "../pgoutput.ts";
-import { unsentKey } from "../table-problems.ts";
+import { unsentKeyProblem } from "../table-problems.ts";
 import type { ShapedColumn, TableShape } from "./table-shape.ts";
 
 export interface RecordSettings {
@@ -62,7 +62,7 @@ export class ChangeRecords {
     const losesKey = after === null || isKeyChanged(shape, change);
     // An update could have changed the primary key unnoticed. A key that the user has chosen need not be unique.
     if ((losesKey || !shape.hasCustomKey) && shape.columns.some(({ isKey, isInOldRow }) => isKey && !isInOldRow)) {
-      this.#settings.addDifference(`Sinks keep rows that are deleted or get another key: ${unsentKey(shape)}`);
+      this.#settings.addDifference(`Sinks keep rows that are deleted or get another key: ${unsentKeyProblem(shape)}`);
       if (before !== null && after === null) return [this.#deletionWithoutKey(shape, before, origin)];
       return [this.#record(shape, "u", { before: null, after }, origin)];
     }

@@ -4,8 +4,8 @@ import { withColumnType } from "../../../connector/types.ts";
 import {
   columnTypesText,
   envelopeSchema,
-  field,
   keySchema,
+  schemaField,
   sourceField,
   topicName,
 } from "../../debezium/envelope-schema.ts";
@@ -16,13 +16,13 @@ import { codecOfType, unknownTypeCodec } from "../values/codec-of-type.ts";
 import type { RowColumn, RowLayout } from "./row-layout.ts";
 
 const ownFields: readonly SchemaField[] = [
-  field("schema", "string", false),
-  field("table", "string", false),
-  field("txId", "int64", true),
-  field("lsn", "int64", true),
-  field("xmin", "int64", true),
-  field("origin", "string", true),
-  field("origin_lsn", "int64", true),
+  schemaField("schema", "string", false),
+  schemaField("table", "string", false),
+  schemaField("txId", "int64", true),
+  schemaField("lsn", "int64", true),
+  schemaField("xmin", "int64", true),
+  schemaField("origin", "string", true),
+  schemaField("origin_lsn", "int64", true),
 ];
 const source = sourceField("postgresql", ownFields, false);
 const sourceWithTypes = sourceField("postgresql", ownFields, true);
@@ -82,7 +82,8 @@ export function shapeOfTable(
 ): TableShape {
   const topic = topicName(`${settings.prefix}.${tableText(table)}`);
   const customKey = (settings.keyColumnsOf(tableText(table)) ?? []).flatMap(
-    (wanted) => layout.columns.find(({ name, current }) => wanted === name || wanted === current?.name)?.name ?? [],
+    (requested) =>
+      layout.columns.find(({ name, current }) => requested === name || requested === current?.name)?.name ?? [],
   );
   const key = customKey.length > 0 ? customKey : layout.key;
   const fields: SchemaField[] = [];

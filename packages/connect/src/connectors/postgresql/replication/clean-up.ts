@@ -1,5 +1,5 @@
 /** Drops the slot and the publication of a deleted connector, but nothing that others have created or may use. */
-import { nameInDatabase } from "../../../configuration/own-defaults.ts";
+import { nameInDatabase } from "../../../configuration/samsa-defaults.ts";
 import type { SourceContext } from "../../../connector/index.ts";
 import type { Database } from "../connections/database.ts";
 import type { PostgresOffset } from "../position.ts";

@@ -9,7 +9,7 @@ import { identityProblem, publishProblem } from "../table-problems.ts";
 import { olderTransactions, type Publication } from "./publication.ts";
 import type { Slot } from "./slot.ts";
 
-export const startAgain =
+export const resnapshotHint =
   "To start again with a snapshot of all rows, stop the connector, delete its offsets and resume it.";
 
 export interface Replication {
@@ -44,22 +44,22 @@ export async function storedPosition(
   const state = await slot.state();
   if (state === undefined && config["slot.drop.on.stop"]) return undefined;
   if (identity !== undefined && (offset.samsa_database ?? identity) !== identity) {
-    throw new ConfigurationRefused(`the stored position belongs to another server or database. ${startAgain}`);
+    throw new ConfigurationRefused(`the stored position belongs to another server or database. ${resnapshotHint}`);
   }
   if (state === undefined) {
     throw new ConfigurationRefused(
-      `the replication slot ${slot.name} was dropped, and changes were lost. ${startAgain}`,
+      `the replication slot ${slot.name} was dropped, and changes were lost. ${resnapshotHint}`,
     );
   }
   if (state.isLost || (isOwnOffset(offset) && state.confirmedLsn > position.lsn)) {
     throw new ConfigurationRefused(
-      `the replication slot ${slot.name} no longer has the changes since the last stop. ${startAgain}`,
+      `the replication slot ${slot.name} no longer has the changes since the last stop. ${resnapshotHint}`,
     );
   }
   const [end] = await database.query<{ lsn: string }>("SELECT pg_current_wal_insert_lsn()::text AS lsn");
   if (position.lsn > parseLsn(end?.lsn ?? "")) {
     throw new ConfigurationRefused(
-      `the stored position is past the end of the write-ahead log, so the database was replaced or restored. ${startAgain}`,
+      `the stored position is past the end of the write-ahead log, so the database was replaced or restored. ${resnapshotHint}`,
     );
   }
   return position;
@@ -70,7 +70,7 @@ export async function possibleLoss(slot: Slot, offset: PostgresOffset | undefine
   if (offset?.lsn === undefined || isOwnOffset(offset)) return undefined;
   const lastLsn = BigInt(Math.max(offset.lsn, offset.lsn_commit ?? 0));
   if (((await slot.state())?.restartLsn ?? 0n) <= lastLsn) return undefined;
-  return `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${startAgain}`;
+  return `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${resnapshotHint}`;
 }
 
 /** Prepares the publication and the slot. */

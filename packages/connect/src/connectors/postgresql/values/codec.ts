@@ -35,7 +35,7 @@ const plain = (type: Schema["type"], read: Codec["read"]): Codec => ({ schema: {
 export const withLogical = (codec: Codec, logical: Type): Codec => ({ ...codec, schema: { ...codec.schema, logical } });
 
 /** A string with the name of a semantic type. */
-export const named = (name: string, read: Codec["read"] = (text) => text): Codec => ({
+export const semanticStringCodec = (name: string, read: Codec["read"] = (text) => text): Codec => ({
   schema: { type: "string", name, version: 1 },
   read,
 });

@@ -1,8 +1,8 @@
 /** Arrays, hstore and enumerations. */
-import { type Codec, named, type ValueModes } from "./codec.ts";
+import { type Codec, semanticStringCodec, type ValueModes } from "./codec.ts";
 
 export function enumCodec(labels: readonly string[]): Codec {
-  const { schema, read } = named("io.debezium.data.Enum");
+  const { schema, read } = semanticStringCodec("io.debezium.data.Enum");
   return { schema: { ...schema, parameters: { allowed: labels.join(",") } }, read };
 }
 
@@ -85,7 +85,7 @@ export function hstoreCodec(modes: ValueModes): Codec {
       ]),
     );
   if (modes["hstore.handling.mode"] === "json") {
-    return named("io.debezium.data.Json", (text) => JSON.stringify(entries(text)));
+    return semanticStringCodec("io.debezium.data.Json", (text) => JSON.stringify(entries(text)));
   }
   return {
     schema: {

@@ -3,7 +3,7 @@
  * PostgreSQL's text has one form.
  */
 import { epochDayOf, integerOf, isInRange, multiplyAdd, type TimeType } from "@samsa/values";
-import { type Codec, named, type ValueModes, withLogical } from "./codec.ts";
+import { type Codec, semanticStringCodec, type ValueModes, withLogical } from "./codec.ts";
 
 /** What PostgreSQL has where no precision is declared, and at most. */
 const microsecondDigits = 6;
@@ -19,11 +19,11 @@ function precisionOf(modifier: number): number {
 }
 
 const asText = (name: string, kind: TimeType["kind"], modifier: number, read: Codec["read"]): Codec =>
-  withLogical(named(name, read), { kind, digits: precisionOf(modifier) <= 3 ? 3 : 6, encoding: "text" });
+  withLogical(semanticStringCodec(name, read), { kind, digits: precisionOf(modifier) <= 3 ? 3 : 6, encoding: "text" });
 
 export function dateCodec(modes: ValueModes): Codec {
   const mode = modes["time.precision.mode"];
-  if (mode === "isostring") return named("io.debezium.time.IsoDate", (text) => isoDate(text));
+  if (mode === "isostring") return semanticStringCodec("io.debezium.time.IsoDate", (text) => isoDate(text));
   const name = mode === "connect" ? "org.apache.kafka.connect.data.Date" : "io.debezium.time.Date";
   return withLogical(integer("int32", name, daysOf), { kind: "date", encoding: "debezium" });
 }
@@ -59,7 +59,7 @@ export function timeCodec(modifier: number, modes: ValueModes): Codec {
 }
 
 /** In UTC, since Connect has no times with another zone. */
-export const zonedTimeCodec: Codec = named("io.debezium.time.ZonedTime", (text) => {
+export const zonedTimeCodec: Codec = semanticStringCodec("io.debezium.time.ZonedTime", (text) => {
   const [, time = "", sign = "+", hours = "0", minutes = "0", seconds = "0"] =
     /^([\d:.]+)([+-])(\d+):?(\d+)?:?(\d+)?$/.exec(text) ?? [];
   const offsetSeconds = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds);
@@ -169,7 +169,7 @@ const daysPerMonth = 365.25 / 12;
 
 export function intervalCodec(modes: ValueModes): Codec {
   if (modes["interval.handling.mode"] === "string") {
-    return named("io.debezium.time.Interval", (text) => {
+    return semanticStringCodec("io.debezium.time.Interval", (text) => {
       const { years, months, days, hours, minutes, seconds } = readInterval(text);
       return `P${years}Y${months}M${days}DT${hours}H${minutes}M${seconds}S`;
     });

@@ -1,0 +1,325 @@
+/** Reads one file from a position on, and later what is appended. */
+import {
+  ConfigurationRefused,
+  type SourceBatch,
+  type SourceContext,
+  type SourceOffset,
+  type SourceRecord,
+} from "../../connector/index.ts";
+import { type CsvLayout, csvLayoutOf } from "./csv-layout.ts";
+import { type FileFormat, formatOf, parseDelimiter } from "./file-formats.ts";
+import type { ListedFile } from "./file-glob.ts";
+import { FileChanged, type FilePosition, FollowedFile, fileStart, type ReadText } from "./followed-file.ts";
+import { seemsComplete } from "./last-line.ts";
+import { type ReadRecords, recordReaders } from "./read-records.ts";
+import { lineEnds, rowEnds } from "./record-ends.ts";
+import { invalidText } from "./text-encoding.ts";
+
+/** After so long without a change, the writer of a file has ended or paused. */
+export const unchangedMsMin = 5000;
+/** The longest record, in chunks of the file. */
+const chunksMax = 64;
+/** When a file has grown, all that was read is compared up to this size; of larger files only the tail. */
+const comparedBytesMax = 4 * 1024 * 1024;
+/** The rest of larger files is compared later, at this average rate. */
+const comparedBytesPerMs = 1000;
+/** A log that the source has never seen growing is complete after so long. */
+const staticLogMsMin = 300_000;
+
+export interface ReadingOptions {
+  readonly format: string;
+  readonly key: string;
+  readonly encoding: string;
+  readonly delimiter: string;
+  readonly hasHeader: boolean;
+  /** One of `lastLineSettings`. */
+  readonly lastLine: string;
+  /** Invalid bytes make bad records and do not fail the task, so that one file does not block the others. */
+  readonly isOneOfSeveral: boolean;
+  /** Records read at once. */
+  readonly recordsMax: number;
+}
+
+type Context = Pick<SourceContext<never>, "signal" | "clock" | "files"> & { addDifference(text: string): void };
+type Batches = AsyncGenerator<SourceBatch, void, undefined>;
+
+export class FileReader {
+  /** The file's name now, which is its source partition. */
+  filename: string;
+  /** The file's name when it was found. */
+  readonly origin: string;
+  id: string | undefined;
+  /** No file of the folder belongs to this reading. */
+  isMissing: boolean;
+  /** The offset has changed without records, and is not yielded yet. */
+  isOffsetDue: boolean;
+  /** The file is gone, and its end was read or its loss reported. */
+  isGone: boolean;
+  /** This run of the task has found the file. */
+  wasSeen = false;
+  /** The file had unread bytes when it was last seen. */
+  isBehind: boolean;
+  /** Whether the source has seen the file grow. */
+  hasGrown: boolean;
+  /** The file's time when it was last seen, while nothing of it is read. */
+  unreadSinceMs: number | undefined;
+  readonly #options: ReadingOptions;
+  readonly #context: Context;
+  readonly #format: FileFormat;
+  readonly #recordsOf: ReadRecords;
+  #at: FilePosition;
+  #file: FollowedFile | undefined;
+  /** The file when its content was last compared. */
+  #compared: ListedFile | undefined;
+  #comparedAllMs = 0;
+  #isPartlyCompared = false;
+  #size: number | undefined;
+  #unchangedSinceMs = 0;
+  #waiting: string | undefined;
+
+  /** `stored`: the committed offset. */
+  constructor(filename: string, stored: SourceOffset | undefined, options: ReadingOptions, context: Context) {
+    const { position = 0, tail, checksum, id, origin, hasGrown, isGone, isBehind, unreadSinceMs } = stored ?? {};
+    this.filename = filename;
+    this.origin = typeof origin === "string" ? origin : filename;
+    this.id = typeof id === "string" ? id : undefined;
+    this.isMissing = this.id === undefined && Number(position) === 0;
+    this.isOffsetDue = stored === undefined;
+    this.#options = options;
+    this.#context = context;
+    this.#format = formatOf(options.format, this.origin);
+    this.#recordsOf = recordReaders[this.#format](options.key);
+    this.hasGrown = hasGrown === true;
+    this.isGone = isGone === true;
+    this.isBehind = isBehind === true;
+    this.unreadSinceMs = typeof unreadSinceMs === "number" ? unreadSinceMs : undefined;
+    this.#at = {
+      position: Number(position),
+      tail: typeof tail === "string" ? tail : undefined,
+      checksum: typeof checksum === "number" ? checksum : undefined,
+    };
+    if (this.position === 0) this.#at = fileStart;
+  }
+
+  get position(): number {
+    return this.#at.position;
+  }
+
+  /** Whether the file can be recognized by what was read of it. */
+  get hasContent(): boolean {
+    return this.#at.tail !== undefined;
+  }
+
+  /** Whether the reading has never had a file. */
+  get isUnused(): boolean {
+    return this.isMissing && this.id === undefined && this.position === 0;
+  }
+
+  get isRotated(): boolean {
+    return this.filename !== this.origin;
+  }
+
+  get isOpen(): boolean {
+    return this.#file !== undefined;
+  }
+
+  get behindBytes(): number {
+    return this.isMissing && !this.isOpen ? 0 : Math.max(0, (this.#compared?.size ?? 0) - this.position);
+  }
+
+  get problem(): string | undefined {
+    return this.#waiting;
+  }
+
+  /** Whether this is still the reading's file, with the bytes that were read. */
+  async staysIn(file: ListedFile): Promise<boolean> {
+    if (this.id !== undefined && this.id !== file.id) return false;
+    const at = await this.positionIn(file);
+    if (at !== undefined) this.moveTo(file, at);
+    return at !== undefined;
+  }
+
+  /** Returns undefined unless the file begins with the bytes that were read. */
+  async positionIn(file: ListedFile): Promise<FilePosition | undefined> {
+    if (this.position === 0) return fileStart;
+    const before = this.#compared;
+    const isSame = file.id === this.id;
+    const nowMs = this.#context.clock.monotonicMs();
+    const isDue = this.#isPartlyCompared && nowMs - this.#comparedAllMs >= this.position / comparedBytesPerMs;
+    if (isSame && !isDue && file.size === before?.size && file.modifiedMs === before.modifiedMs) return this.#at;
+    const isAppended = isSame && before !== undefined && file.size > before.size;
+    const comparesAll = !isAppended || isDue || this.position <= comparedBytesMax;
+    const opened = await FollowedFile.open(this.#context.files, file);
+    const at = await opened.verified(this.#at, comparesAll).finally(() => opened.close());
+    if (at === undefined || !isSame) return at;
+    this.#isPartlyCompared = !comparesAll;
+    if (comparesAll) this.#comparedAllMs = nowMs;
+    return at;
+  }
+
+  /** `at`: the result of `positionIn`. */
+  moveTo(file: ListedFile, at: FilePosition): void {
+    this.isOffsetDue ||= file.id !== this.id || this.isGone;
+    this.isGone = false;
+    this.wasSeen = true;
+    this.isBehind = file.size > at.position;
+    this.unreadSinceMs ??= file.modifiedMs;
+    this.filename = file.filename;
+    this.id = file.id;
+    this.isMissing = false;
+    this.#at = at;
+    this.#compared = file;
+  }
+
+  /** The file stays open, unless it was overwritten. */
+  async setMissing(): Promise<void> {
+    this.isMissing = true;
+    this.#compared = undefined;
+    this.#waiting = undefined;
+    if ((await this.#file?.verified(this.#at, true)) === undefined) await this.close();
+  }
+
+  /** The offset says so, because a later run would take the missing file for a loss. */
+  setGone(): void {
+    this.isOffsetDue ||= !this.isGone && this.id !== undefined;
+    this.isGone = true;
+  }
+
+  /** Yields what is in the file now. `listed`: undefined if the file is missing. */
+  async *available(listed: ListedFile | undefined): Batches {
+    try {
+      if (listed !== undefined) this.#file ??= await FollowedFile.open(this.#context.files, listed);
+      if (this.#file !== undefined) yield* this.#readOrRefuse(this.#file, listed?.path ?? this.filename);
+    } catch (error) {
+      if (!(error instanceof FileChanged)) throw error;
+      this.#compared = undefined;
+      if (listed === undefined) await this.close();
+    }
+    if (this.isOffsetDue) yield this.batchOf([]);
+  }
+
+  /** Returns the records with the current offset. */
+  batchOf(records: readonly SourceRecord[]): SourceBatch {
+    this.isOffsetDue = false;
+    const size = this.#compared?.size ?? this.#size;
+    if (size !== undefined) this.isBehind = size > this.position;
+    const offset = {
+      ...this.#at,
+      ...(this.id === undefined ? {} : { id: this.id }),
+      ...(this.isRotated ? { origin: this.origin } : {}),
+      ...(this.hasGrown ? { hasGrown: true } : {}),
+      ...(this.isGone ? { isGone: true } : {}),
+      ...(this.isBehind ? { isBehind: true } : {}),
+      ...(this.position === 0 && this.unreadSinceMs !== undefined ? { unreadSinceMs: this.unreadSinceMs } : {}),
+    };
+    return { partition: { filename: this.filename }, records, offset };
+  }
+
+  async close(): Promise<void> {
+    const file = this.#file;
+    this.#file = undefined;
+    await file?.close();
+  }
+
+  async *#readOrRefuse(file: FollowedFile, path: string): Batches {
+    // A listed size belongs to the content that was compared.
+    const size = this.#compared?.size ?? (await file.size());
+    const nowMs = this.#context.clock.monotonicMs();
+    if (size !== this.#size) this.#unchangedSinceMs = nowMs;
+    this.hasGrown ||= this.#size !== undefined && this.#size > 0 && size > this.#size;
+    this.#size = size;
+    this.#waiting = undefined;
+    const isStill = nowMs - this.#unchangedSinceMs >= unchangedMsMin;
+    try {
+      if (this.position < size) yield* this.#read(file, path, size, isStill);
+    } catch (error) {
+      if (!this.#options.isOneOfSeveral || !ConfigurationRefused.is(error)) throw error;
+      this.#at = (await file.verified({ position: size }, true)) ?? this.#at;
+      yield this.batchOf([{ value: { value: this.filename }, refused: error.message }]);
+    }
+    if (!this.isMissing || !isStill) return;
+    await this.close();
+    this.setGone();
+  }
+
+  async *#read(file: FollowedFile, path: string, size: number, isStill: boolean): Batches {
+    const { recordsMax, lastLine } = this.#options;
+    // Nothing more is expected in a file that was rotated or deleted.
+    const isEnded = this.isRotated || this.isMissing;
+    const mayEnd = isStill && (isEnded || lastLine !== "wait");
+    if (this.#options.isOneOfSeveral && (await file.head(2)).toString("hex") === "1f8b")
+      throw new ConfigurationRefused(`${path} is compressed. Choose a pattern that excludes it.`);
+    const layout = this.#format === "csv" ? await this.#skipHeader(file, path, mayEnd) : undefined;
+    if (this.#format === "csv" && layout === undefined) return;
+    for (let chunks = 1; this.position < size && !this.#context.signal.aborted; ) {
+      const read = await this.#text(file, path, this.#at, chunks);
+      const ends = endsIn(read.text, layout, recordsMax);
+      const isLast = ends.length === 0;
+      if (isLast && !read.isAtEnd) {
+        chunks *= 2;
+        if (chunks > chunksMax) throw new Error(`${path} has a record of more than ${chunksMax / 4} MB.`);
+        continue;
+      }
+      if (isLast && (!mayEnd || read.text === "" || read.after(read.text.length).position > size)) return;
+      if (isLast) ends.push(read.text.length);
+      const records = this.#recordsIn(read, ends, layout, path);
+      if (isLast && !isEnded && lastLine === "auto" && this.#waitsFor(read.text, records, layout)) return;
+      if (read.isInLine && this.#format !== "json" && !/^[\r\n]/.test(read.text))
+        this.#context.addDifference(
+          `A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause. Set last.line=wait.`,
+        );
+      chunks = 1;
+      this.#at = read.after(ends.at(-1) ?? 0);
+      yield this.batchOf(records);
+    }
+  }
+
+  #waitsFor(text: string, records: readonly SourceRecord[], layout: CsvLayout | undefined): boolean {
+    const line = { text, records, layout, format: this.#format, filename: this.filename, hasGrown: this.hasGrown };
+    if (text.endsWith("\r") && layout === undefined) return false;
+    const unchangedMs = this.#context.clock.monotonicMs() - this.#unchangedSinceMs;
+    if (seemsComplete(line) || (!this.hasGrown && unchangedMs >= staticLogMsMin)) return false;
+    this.#waiting = `The last line of ${this.filename} has no line break yet, and the source waits for it. With last.line=read it is read as it is.`;
+    return true;
+  }
+
+  /** Returns undefined if the header is not complete yet. */
+  async #skipHeader(file: FollowedFile, path: string, mayEnd: boolean): Promise<CsvLayout | undefined> {
+    const { hasHeader, delimiter } = this.#options;
+    const head = await this.#text(file, path, fileStart, 1);
+    const isWhole = mayEnd && head.isAtEnd;
+    const layout = csvLayoutOf(head.text, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader });
+    if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
+    if (!head.text.slice(0, layout.start).isWellFormed()) throw new ConfigurationRefused(invalidText(path, 0, head));
+    const start = head.after(layout.start);
+    if (start.position > this.position) this.#at = start;
+    return layout;
+  }
+
+  async #text(file: FollowedFile, path: string, from: FilePosition, chunks: number): Promise<ReadText> {
+    const read = await file.text(from, this.#options.encoding, chunks);
+    if (this.#options.isOneOfSeveral || read.text.isWellFormed()) return read;
+    throw new ConfigurationRefused(invalidText(path, from.position, read));
+  }
+
+  #recordsIn(read: ReadText, ends: readonly number[], layout: CsvLayout | undefined, path: string): SourceRecord[] {
+    // The line break of a line that was read without it makes no empty record.
+    const start = read.isInLine ? (/^(?:\r\n|\r|\n)/.exec(read.text)?.[0].length ?? 0) : 0;
+    const taken = read.text.slice(start, ends.at(-1));
+    if (taken.isWellFormed()) return this.#recordsOf(taken, layout);
+    return ends.flatMap((end, index) => {
+      const from = ends[index - 1] ?? start;
+      const text = read.text.slice(from, end);
+      if (text.isWellFormed()) return this.#recordsOf(text, layout);
+      const refused = invalidText(path, read.after(from).position, { text, label: read.label });
+      return [{ value: { value: text.toWellFormed() }, refused }];
+    });
+  }
+}
+
+function endsIn(text: string, layout: CsvLayout | undefined, countMax: number): number[] {
+  const ends: number[] = [];
+  for (const end of layout === undefined ? lineEnds(text) : rowEnds(text, layout.delimiter, false))
+    if (ends.push(end) === countMax) break;
+  return ends;
+}

@@ -1,0 +1,309 @@
+/**
+ * The files that a task reads. A reading follows its file to another name, and its offset is then stored under that.
+ *
+ * Invariant: the rest of a rotated file is read before the file that has its name now.
+ */
+import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
+import { isAssignedToTask } from "../../shared-work.ts";
+import { SourceStatus } from "../../source-status.ts";
+import { warnOnce } from "../../warn-once.ts";
+import { FileGlob, isPattern, type ListedFile } from "../file-glob.ts";
+import { FileReader, type ReadingOptions, unchangedMsMin } from "../file-reader.ts";
+import { FileChanged, FollowedFile, fileStart } from "../followed-file.ts";
+import { type FileMove, findFileMoves } from "./find-moves.ts";
+import {
+  duplicateLinesMessage,
+  isRotationOf,
+  lostLinesMessage,
+  unfinishedFileMessage,
+  unreadCopyMessage,
+} from "./lost-lines.ts";
+import { isRotatedName, rotatedNameMatcher, unrotatedName } from "./rotated-names.ts";
+
+/** So many files stay open between polls, so that their rest can be read after they are deleted. */
+const openFilesMax = 100;
+/** A file that begins with so many bytes of another one is its copy. */
+const comparedBytes = 4096;
+
+type Context = Pick<
+  SourceContext<never>,
+  "signal" | "logger" | "clock" | "files" | "allowedPath" | "task" | "offsetOf" | "offsets" | "name" | "report"
+>;
+type Batches = AsyncGenerator<SourceBatch, void, undefined>;
+type Files = Map<string, ListedFile>;
+
+export class FileReaders {
+  readonly #setting: string;
+  readonly #pattern: FileGlob;
+  readonly #options: ReadingOptions;
+  readonly #context: Context;
+  /** By their files' names. That of a missing file stays, because the file may come back. */
+  readonly #readings = new Map<string, FileReader>();
+  /** Open files that were deleted or moved out of the folder, and whose names other files have now. */
+  readonly #nameless = new Set<FileReader>();
+  readonly #status: SourceStatus;
+  #noMatch: string | undefined;
+
+  constructor(setting: string, options: ReadingOptions, context: Context) {
+    this.#setting = setting;
+    this.#pattern = new FileGlob(setting, context.allowedPath, context.files);
+    this.#options = options;
+    this.#context = context;
+    const owner = { task: context.task.part ?? "0" };
+    this.#status = new SourceStatus(context, { owner, warn: warnOnce(context.logger), isFirst: false });
+    for (const { partition, offset } of context.offsets ?? []) {
+      const { filename } = partition;
+      if (typeof filename !== "string") continue;
+      const name = this.#pattern.includes(filename) ? filename : offset.origin;
+      if (typeof name !== "string" || !this.#isOwn(name)) continue;
+      const reading = this.#add(filename, offset);
+      if (offset.isFormerBehind !== true) continue;
+      this.#status.addDifference(unfinishedFileMessage(filename));
+      reading.isOffsetDue = true;
+    }
+  }
+
+  get behindBytes(): number {
+    return this.#all.reduce((sum, reading) => sum + reading.behindBytes, 0);
+  }
+
+  /** Yields what is in the files now, and reports the problems. */
+  async *available(): Batches {
+    for await (const batch of this.#poll()) {
+      yield* this.#status.store();
+      yield batch;
+    }
+    yield* this.#status.store();
+    const problems = [this.#noMatch, this.#all.find(({ problem }) => problem)?.problem];
+    this.#status.setProblems(problems.filter((problem) => problem !== undefined));
+  }
+
+  async close(): Promise<void> {
+    for (const reading of this.#all) await reading.close();
+  }
+
+  get #all(): FileReader[] {
+    return [...this.#nameless, ...this.#readings.values()];
+  }
+
+  async *#poll(): Batches {
+    try {
+      const files = await this.#list();
+      const displaced = await this.#displaced(files);
+      if (displaced.length > 0) yield* this.#follow(displaced, files);
+      await this.#addNew(files);
+      await this.#findUnreadCopies(files);
+      yield* this.#read(files);
+    } catch (error) {
+      if (!(error instanceof FileChanged)) throw error;
+    }
+  }
+
+  /** A file and its rotated files belong to the same task. */
+  #isOwn(filename: string): boolean {
+    return this.#pattern.includes(filename) && isAssignedToTask(unrotatedName(filename), this.#context.task);
+  }
+
+  #add(filename: string, offset: SourceBatch["offset"] | undefined): FileReader {
+    const addDifference = (text: string): void => this.#status.addDifference(text);
+    const reading = new FileReader(filename, offset, this.#options, { ...this.#context, addDifference });
+    this.#readings.set(filename, reading);
+    return reading;
+  }
+
+  async #list(): Promise<Files> {
+    const names = await this.#pattern.names();
+    const own = names.filter((filename) => this.#isOwn(filename));
+    for (const filename of own) {
+      const offset = this.#readings.has(filename) ? undefined : this.#context.offsetOf({ filename });
+      if (offset !== undefined) this.#add(filename, offset);
+    }
+    const followed = [...this.#readings.values()].filter(({ isMissing }) => !isMissing);
+    const files = await this.#pattern.list(new Set([...own, ...followed.map(({ filename }) => filename)]));
+    const isFound = isPattern(this.#setting) ? names.length > 0 : files.has(this.#setting);
+    const path = await this.#context.allowedPath(this.#setting);
+    this.#noMatch = isFound ? undefined : `No file matches ${this.#setting} yet, which is ${path} on the worker.`;
+    return files;
+  }
+
+  /** Returns the readings whose files have changed their names or their contents. */
+  async #displaced(files: Files): Promise<FileReader[]> {
+    const ids = new Set([...files.values()].map(({ id }) => id));
+    const displaced: FileReader[] = [];
+    for (const reading of this.#readings.values()) {
+      if (reading.isUnused) continue;
+      const file = files.get(reading.filename);
+      // A file that is renamed while its folder is listed is missing for one poll.
+      const isElsewhere = !reading.isMissing || (reading.isOpen && ids.has(reading.id));
+      // While the original name had no file, there may have been further rotations.
+      const isOriginBack = files.has(reading.origin) && this.#readings.get(reading.origin)?.isUnused === true;
+      if (file === undefined ? isElsewhere : isOriginBack || !(await reading.staysIn(file))) displaced.push(reading);
+    }
+    return displaced;
+  }
+
+  /** Adds the files that the displaced ones may have become. Throws FileChanged during a rotation. */
+  async #listRelated(displaced: readonly FileReader[], files: Files): Promise<void> {
+    const origins = displaced.map(({ origin }) => origin);
+    const isRelatedName = rotatedNameMatcher(origins);
+    const isRelated = (filename: string): boolean => !this.#pattern.includes(filename) && isRelatedName(filename);
+    const families = new Set(origins.map(unrotatedName));
+    const isWatched = (filename: string): boolean => this.#isOwn(filename) && families.has(unrotatedName(filename));
+    const list = async (): Promise<Files> => {
+      // A single file can be read without the permission to list its folder.
+      const names = await this.#pattern.namesInFolder().catch(() => [...files.keys()]);
+      return this.#pattern.list(names.filter((filename) => isRelated(filename) || isWatched(filename)));
+    };
+    const idsOf = (listed: Files): string => JSON.stringify(Array.from(listed, ([name, { id }]) => [name, id]));
+    const related = await list();
+    const compared = [
+      ...[...files.keys()].filter(isRelated),
+      ...[...files.keys(), ...related.keys()].filter(isWatched),
+    ];
+    const hasChanged = compared.some((filename) => files.get(filename)?.id !== related.get(filename)?.id);
+    if (hasChanged || idsOf(related) !== idsOf(await list())) throw new FileChanged(this.#setting);
+    for (const [filename, file] of related) files.set(filename, file);
+  }
+
+  async *#follow(displaced: readonly FileReader[], files: Files): Batches {
+    await this.#listRelated(displaced, files);
+    const taken = new Set([...this.#readings].flatMap(([filename, { isMissing }]) => (isMissing ? [] : [filename])));
+    for (const { filename } of displaced) taken.delete(filename);
+    const moves = await findFileMoves(displaced, files, taken, (filename) => this.#pattern.includes(filename));
+    const oldNames = moves.map(({ reading }) => reading.filename);
+    const found = new Set(moves.map(({ reading }) => reading));
+    const lost = displaced.filter((reading) => !found.has(reading));
+    const foreign = lost.length === 0 ? [] : await this.#filesOfOtherTasks();
+    for (const reading of lost) await this.#lose(reading, files, foreign);
+    for (const filename of oldNames) this.#readings.delete(filename);
+    const moved: FileReader[] = [];
+    for (const { reading, file, at, isOutdated } of moves) {
+      await reading.close();
+      if (isOutdated) continue;
+      this.#release(file.filename);
+      reading.moveTo(file, at);
+      this.#readings.set(file.filename, reading);
+      moved.push(reading);
+    }
+    for (const move of moves)
+      if (move.file.filename !== move.reading.origin) moved.push(...(await this.#addRotatedAfter(move, files)));
+    // The old names must not keep offsets of files that they no longer have.
+    for (const filename of oldNames) if (!this.#readings.has(filename)) this.#add(filename, undefined);
+    for (const reading of moved) yield reading.batchOf([]);
+  }
+
+  /** After several rotations between two polls, there are files that were never seen under the original name. */
+  async #addRotatedAfter({ reading: { origin }, file: rotated }: FileMove, files: Files): Promise<FileReader[]> {
+    const added: FileReader[] = [];
+    for (const file of files.values()) {
+      const { filename, modifiedMs } = file;
+      // A name such as app-1.log can be another program's, unless this file is rotated to such names.
+      const isAlike =
+        unrotatedName(rotated.filename) !== origin &&
+        isRotatedName(rotated.filename, origin) &&
+        isRotatedName(filename, origin);
+      const isRotation = unrotatedName(filename) === origin || (isAlike && !this.#pattern.includes(filename));
+      if (filename === origin || !isRotation || modifiedMs < rotated.modifiedMs) continue;
+      if (this.#readings.get(filename)?.isMissing === false || (await this.#isFreshCopy(file, files))) continue;
+      this.#release(filename);
+      added.push(this.#add(filename, { origin, id: file.id }));
+    }
+    return added;
+  }
+
+  async #filesOfOtherTasks(): Promise<readonly ListedFile[]> {
+    const names = (await this.#pattern.names()).filter((filename) => !this.#isOwn(filename));
+    return [...(await this.#pattern.list(names)).values()];
+  }
+
+  /** The reading's file is not among this task's files any more, or was overwritten. */
+  async #lose(reading: FileReader, files: Files, foreign: readonly ListedFile[]): Promise<void> {
+    const { filename, id, position } = reading;
+    const isKnown = reading.isMissing || reading.isGone;
+    await reading.setMissing();
+    const renamed = foreign.find((file) => id !== undefined && file.id === id);
+    // The other task reads all of it.
+    if (renamed !== undefined) await reading.close();
+    if (!reading.isOpen) {
+      const doubled =
+        renamed !== undefined && position > 0 ? duplicateLinesMessage(reading, renamed.filename) : undefined;
+      const difference = renamed === undefined ? lostLinesMessage(reading, files) : doubled;
+      if (difference !== undefined && !isKnown) this.#status.addDifference(difference);
+      reading.setGone();
+    }
+    if (!files.has(filename)) return;
+    if (position > 0 && !reading.isRotated)
+      this.#context.logger.warn(`${filename} was replaced, and is read from the start`);
+    this.#release(filename);
+    this.#add(filename, undefined);
+  }
+
+  /** A file of which nothing is read has no content by which its copy could be recognized. */
+  async #findUnreadCopies(files: Files): Promise<void> {
+    for (const reading of this.#readings.values()) {
+      const { filename, position, unreadSinceMs: sinceMs } = reading;
+      const file = files.get(filename);
+      if (position > 0 || file === undefined || sinceMs === undefined || file.modifiedMs <= sinceMs) continue;
+      const isUnread = (name: string): boolean =>
+        isRotationOf(name, filename) && !this.#pattern.includes(name) && this.#readings.get(name)?.isMissing !== false;
+      const names = await this.#pattern.namesInFolder().catch(() => []);
+      for (const copy of (await this.#pattern.list(names.filter(isUnread))).values()) {
+        // A copy is older than the truncation that follows it.
+        if (copy.size === 0 || copy.modifiedMs <= sinceMs || copy.modifiedMs > file.modifiedMs) continue;
+        this.#status.addDifference(unreadCopyMessage(filename, copy.filename));
+      }
+      reading.unreadSinceMs = file.modifiedMs;
+    }
+  }
+
+  /** Frees a name. The rest of its former file is still read if that is open. */
+  #release(filename: string): void {
+    const former = this.#readings.get(filename);
+    if (former?.isOpen === true) this.#nameless.add(former);
+    this.#readings.delete(filename);
+  }
+
+  async #addNew(files: Files): Promise<void> {
+    const ids = new Set([...this.#readings.values()].flatMap(({ id, isMissing }) => (isMissing ? [] : [id])));
+    for (const file of files.values()) {
+      const { filename, id } = file;
+      if (!this.#isOwn(filename) || this.#readings.get(filename)?.isMissing === false) continue;
+      // The file has two names, or was renamed while the folder was listed.
+      if ((id !== undefined && ids.has(id)) || (await this.#isFreshCopy(file, files))) continue;
+      this.#add(filename, undefined).moveTo(file, fileStart);
+      ids.add(id);
+    }
+  }
+
+  /** copytruncate truncates the original next, and its reading then continues in the copy. */
+  async #isFreshCopy(file: ListedFile, files: Files): Promise<boolean> {
+    const original = files.get(unrotatedName(file.filename));
+    if (original === undefined || original === file || !this.#readings.get(original.filename)?.hasContent) return false;
+    if (Math.abs(this.#context.clock.nowMs() - file.modifiedMs) >= unchangedMsMin) return false;
+    const headOf = async (listed: ListedFile): Promise<Buffer> => {
+      const opened = await FollowedFile.open(this.#context.files, listed);
+      return opened.head(Math.min(file.size, comparedBytes)).finally(() => opened.close());
+    };
+    return (await headOf(file)).equals(await headOf(original));
+  }
+
+  async *#read(files: Files): Batches {
+    for (const reading of this.#nameless) {
+      // The offset under this name belongs to the file that has it now.
+      const current = this.#readings.get(reading.filename);
+      for await (const batch of reading.available(undefined)) {
+        const own = current?.batchOf(batch.records) ?? batch;
+        yield reading.isBehind ? { ...own, offset: { ...own.offset, isFormerBehind: true } } : own;
+      }
+      if (!reading.isOpen) this.#nameless.delete(reading);
+    }
+    const due = [...this.#readings.values()].filter((each) => !each.isMissing || each.isOpen || each.isOffsetDue);
+    const ageOf = ({ isRotated, filename }: FileReader): number =>
+      isRotated ? (files.get(filename)?.modifiedMs ?? 0) : Number.MAX_SAFE_INTEGER;
+    due.sort((a, b) => ageOf(a) - ageOf(b) || (a.filename < b.filename ? -1 : 1));
+    for (const [index, reading] of due.entries()) {
+      yield* reading.available(reading.isMissing ? undefined : files.get(reading.filename));
+      if (due.length - index > openFilesMax || reading.id === undefined) await reading.close();
+    }
+  }
+}

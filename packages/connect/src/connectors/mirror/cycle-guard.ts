@@ -1,0 +1,168 @@
+/**
+ * Copies under the same names would repeat every record for ever if they formed a cycle. So such a copy writes heartbeats,
+ * with the ids of the clusters instead of their aliases, and does not run while there are those of an opposite copy.
+ * For longer cycles it also writes a heartbeat for each route: a chain of copies that ends with this one.
+ */
+import type { Kafka, Producer } from "@samsa/client";
+import type { RawRecord } from "@samsa/client/internals";
+import type { Clock, Logger } from "@samsa/env";
+import { reasonOf } from "../../connect-error.ts";
+import { createInternalTopic, InternalTopic } from "./internal-topics.ts";
+import { type Heartbeat, heartbeatRecord, type MirrorHop, readHeartbeat } from "./mirror-records.ts";
+import { heartbeatsTopic } from "./replication-policy.ts";
+import { nameFilter } from "./settings.ts";
+
+const heartbeatMs = 5000;
+/** How often the source's heartbeats are read. A new route is forwarded then. */
+const pollMs = 1000;
+/** A copy whose source gets copies itself waits so long, until their routes are forwarded. */
+const routesMs = 3 * pollMs;
+/** After that, a copy that has ended without a last heartbeat counts as ended. */
+const silenceMsMax = 30_000;
+/** Further routes that end at the source are ignored. */
+const routesMax = 1000;
+
+export interface MirrorCycleGuardOptions {
+  /** The connector's name. */
+  readonly name: string;
+  readonly selected: Pick<MirrorHop, "topics" | "exclude">;
+  readonly source: Kafka;
+  readonly target: Kafka;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+  readonly sleep: (delayMs: number) => Promise<void>;
+  /** Called if a cycle forms nevertheless, since its copies started at the same time. */
+  readonly failed: (error: unknown) => void;
+}
+
+export class MirrorCycleGuard {
+  /** The source's topic `heartbeats` has records that are no heartbeats. */
+  hasOtherRecords = false;
+  readonly #options: MirrorCycleGuardOptions;
+  readonly #producer: Producer<Uint8Array | null, Uint8Array | null>;
+  readonly #heartbeats: InternalTopic;
+  /** The current heartbeats of the copies into the source, by their `source`. */
+  readonly #incoming = new Map<string, Heartbeat>();
+  #written: readonly Heartbeat[] = [];
+  #topics: readonly string[] = [];
+  #from = "";
+  #to = "";
+  #hasEnded = false;
+
+  constructor(options: MirrorCycleGuardOptions) {
+    this.#options = options;
+    this.#producer = options.target.producer();
+    this.#heartbeats = new InternalTopic(options.source, heartbeatsTopic, (record) => this.#replay(record));
+  }
+
+  /** Rejects if the copy would close a cycle. `copiedTopics` returns the names of the topics that it would copy. */
+  async claim(copiedTopics: () => Promise<readonly string[]>): Promise<void> {
+    const { source, target, logger, failed } = this.#options;
+    [this.#from, this.#to] = await Promise.all([idOf(source), idOf(target)]);
+    this.#topics = await copiedTopics();
+    const hasWaited = await this.#awaitRoutes();
+    await createInternalTopic(target, logger, heartbeatsTopic, -1);
+    // Of copies that start at once, at least one sees the others, because each writes before it reads.
+    await this.#beat();
+    await (hasWaited ? this.#read() : this.#awaitRoutes());
+    this.#follow().catch(failed);
+  }
+
+  /** Throws if one of the topics would be copied in a cycle. */
+  check(topics: readonly string[]): void {
+    this.#topics = topics;
+    if (this.#incoming.has(this.#to))
+      throw new Error(
+        "Another connector copies the topics of this cluster to the source, under the same names. Together they would copy every record again and again. Stop the other one, and this one starts by itself; or use DefaultReplicationPolicy for both.",
+      );
+    for (const { route } of this.#incoming.values()) {
+      if (route?.[0]?.cluster !== this.#to) continue;
+      const selections = route.map((hop) => nameFilter(hop.topics, hop.exclude));
+      const topic = topics.find((name) => selections.every((isSelected) => isSelected(name)));
+      if (topic === undefined) continue;
+      throw new Error(
+        `${topic} is copied from this cluster to the source by ${route.map((hop) => hop.connector).join(", then ")}. With this connector they would copy every record again and again. Stop one of them or add the topic to its topics.exclude, or use DefaultReplicationPolicy.`,
+      );
+    }
+  }
+
+  async end(): Promise<void> {
+    this.#hasEnded = true;
+    this.#heartbeats.close();
+    const warn = (error: unknown): void => this.#options.logger.warn(`A heartbeat is not written: ${reasonOf(error)}`);
+    await this.#write([]).catch(warn);
+    await this.#producer.close().catch(warn);
+  }
+
+  /** Returns false if nothing is copied into the source. */
+  async #awaitRoutes(): Promise<boolean> {
+    await this.#read();
+    if (this.#incoming.size === 0) return false;
+    await this.#options.sleep(routesMs);
+    await this.#read();
+    return true;
+  }
+
+  async #follow(): Promise<void> {
+    while (!this.#hasEnded) {
+      await this.#options.sleep(pollMs);
+      await this.#read();
+      if (!this.#hasEnded) await this.#beat();
+    }
+  }
+
+  async #beat(): Promise<void> {
+    const { clock, name, selected } = this.#options;
+    const own: MirrorHop = { cluster: this.#from, connector: name, ...selected };
+    const forwarded = [...this.#incoming.values()].flatMap(({ route }) =>
+      route === undefined || route.some(({ cluster }) => cluster === this.#to) ? [] : [[...route, own]],
+    );
+    const common = { target: this.#to, timestampMs: clock.nowMs() };
+    const heartbeats: Heartbeat[] = [{ ...common, source: this.#from }];
+    for (const route of [[own], ...forwarded])
+      heartbeats.push({ ...common, source: route.map((hop) => `${hop.cluster}/${hop.connector}`).join(" "), route });
+    const sourcesOf = (all: readonly Heartbeat[]): string => all.map(({ source }) => source).join();
+    const isDue = common.timestampMs - (this.#written[0]?.timestampMs ?? 0) >= heartbeatMs;
+    if (isDue || sourcesOf(heartbeats) !== sourcesOf(this.#written)) await this.#write(heartbeats);
+  }
+
+  /** Also ends the earlier heartbeats that are not among these, with the timestamp 0. */
+  async #write(heartbeats: readonly Heartbeat[]): Promise<void> {
+    const ended = this.#written.filter(({ source }) => !heartbeats.some((each) => each.source === source));
+    this.#written = heartbeats;
+    const records = [...heartbeats, ...ended.map((each) => ({ ...each, timestampMs: 0 }))].map(heartbeatRecord);
+    await Promise.all(records.map((record) => this.#producer.send(heartbeatsTopic, { ...record, partition: 0 })));
+  }
+
+  async #read(): Promise<void> {
+    const { source, signal } = this.#options;
+    const [found] = await source.admin().topics.describe([heartbeatsTopic]);
+    if (found !== undefined && found.error === undefined) {
+      this.hasOtherRecords ||= found.partitions.length > 1;
+      await this.#heartbeats.catchUp(signal);
+    }
+    for (const [name, heartbeat] of this.#incoming) if (this.#isExpired(heartbeat)) this.#incoming.delete(name);
+    this.check(this.#topics);
+  }
+
+  #replay({ key, value }: RawRecord): void {
+    try {
+      const heartbeat = readHeartbeat({ key: key ?? Buffer.alloc(0), value: value ?? Buffer.alloc(0) });
+      if (heartbeat.target !== this.#from) return;
+      if (this.#isExpired(heartbeat)) this.#incoming.delete(heartbeat.source);
+      else if (this.#incoming.size < routesMax || this.#incoming.has(heartbeat.source))
+        this.#incoming.set(heartbeat.source, heartbeat);
+    } catch {
+      this.hasOtherRecords = true;
+    }
+  }
+
+  #isExpired({ timestampMs }: Heartbeat): boolean {
+    return this.#options.clock.nowMs() - timestampMs > silenceMsMax;
+  }
+}
+
+async function idOf(kafka: Kafka): Promise<string> {
+  return (await kafka.admin().cluster.describe()).clusterId ?? "";
+}

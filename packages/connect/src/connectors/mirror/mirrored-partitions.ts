@@ -1,0 +1,226 @@
+/**
+ * The partitions that a task copies, and their positions. Offsets are those of MirrorMaker 2, so each can continue where
+ * the other has stopped.
+ *
+ * Invariant: a position is stored with its topic's id, and is never used in a topic with another id.
+ */
+import type { Kafka } from "@samsa/client";
+import type { PartitionReader, PartitionState, RawRecord } from "@samsa/client/internals";
+import type { SourceContext, SourceOffset, SourcePartition } from "../../connector/index.ts";
+import { isAssignedToTask } from "../shared-work.ts";
+import { nonZeroTopicId } from "./internal-topics.ts";
+import type { flowSettings, topicSettings } from "./settings.ts";
+import type { SourceTopic } from "./target-topics.ts";
+
+/** Records of one partition that are yielded at once. */
+const batchMax = 500;
+
+interface Position {
+  /** The offset of the next record to copy. */
+  readonly next: number;
+  /** Undefined in offsets of MirrorMaker 2, and if the broker is too old to have topic ids. */
+  readonly topicId: string | undefined;
+}
+
+export interface MirroredPartition {
+  readonly state: PartitionState;
+  readonly sourcePartition: SourcePartition;
+  position: Position;
+  /** The position that was yielded last. */
+  stored: Position | undefined;
+  /** The position in the previous topic of this name, which a broker with stale metadata may still report. */
+  previous: Position | undefined;
+}
+
+export interface PolledRecords {
+  readonly records: readonly RawRecord[];
+  readonly offset: SourceOffset;
+}
+
+export interface MirroredPartitionsOptions {
+  readonly context: SourceContext<typeof flowSettings & typeof topicSettings>;
+  readonly source: Kafka;
+  /** Called when there may be records to take, or a partition to locate. */
+  readonly changed: () => void;
+  /** Called with a message when records of the source can no longer be copied. */
+  readonly lost: (message: string) => void;
+  readonly failed: (error: unknown) => void;
+}
+
+export class MirroredPartitions {
+  readonly #options: MirroredPartitionsOptions;
+  readonly #reader: PartitionReader;
+  readonly #copied = new Map<string, MirroredPartition>();
+  /** The last positions of removed partitions. The committed offsets may still be older. */
+  readonly #removed = new Map<string, Position | undefined>();
+  readonly #outOfRange = new Set<MirroredPartition>();
+
+  constructor(options: MirroredPartitionsOptions) {
+    this.#options = options;
+    const { config } = options.context;
+    const isolation = config["source.consumer.isolation.level"] ?? config["consumer.isolation.level"];
+    this.#reader = options.source.partitionReader(
+      { isolation: isolation.toLowerCase() as "read_committed" },
+      { arrived: options.changed, outOfRange: (state) => this.#rejected(state), failed: options.failed },
+    );
+  }
+
+  get all(): Iterable<MirroredPartition> {
+    return this.#copied.values();
+  }
+
+  /** Reads this task's partitions of the topics, and no others. `startsAtEnd` applies to those without a position. */
+  async assign(
+    topics: readonly SourceTopic[],
+    startsAtEnd: (topic: string, partition: number) => boolean,
+  ): Promise<void> {
+    const { context, source } = this.#options;
+    const own = topics
+      .flatMap(({ name: topic, id: topicId, partitions }) =>
+        Array.from({ length: partitions }, (_, partition) => ({ topic, partition, topicId })),
+      )
+      .filter((each) => isAssignedToTask(partitionName(each), context.task));
+    const added = own.filter((each) => !this.#copied.has(partitionName(each)));
+    const ids = new Map(topics.map(({ name, id }) => [name, id]));
+    const byStart = Map.groupBy(added, (each) => {
+      if (this.#storedOf(each) !== undefined) return undefined;
+      return startsAtEnd(each.topic, each.partition) ? "latest" : "earliest";
+    });
+    for (const [at, partitions] of byStart) {
+      if (at === undefined) for (const each of partitions) this.#resume(each, each.topicId);
+      else
+        for (const found of await source.admin().records.offsets(partitions, at)) {
+          if (found.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") continue;
+          if (found.error !== undefined) throw found.error;
+          const position = { next: found.offset, topicId: ids.get(found.topic) };
+          // The end moves, so it is stored at once. The start can be found again.
+          this.#add(found, position, at === "latest" ? undefined : position);
+        }
+    }
+    const names = new Set(own.map(partitionName));
+    for (const [name, copied] of this.#copied) {
+      if (names.has(name) || !copied.state.isEmpty) continue;
+      this.#reader.remove(copied.state);
+      this.#copied.delete(name);
+      this.#outOfRange.delete(copied);
+      this.#removed.set(name, copied.stored);
+    }
+  }
+
+  /** Returns undefined unless there are records, or the position has changed without any, as at a transaction marker. */
+  take(copied: MirroredPartition): PolledRecords | undefined {
+    const { state, stored } = copied;
+    const records: RawRecord[] = [];
+    while (state.hasReady && records.length < batchMax) {
+      const record = state.take();
+      if (record !== undefined) records.push(record);
+    }
+    const afterLast = (records.at(-1)?.offset ?? copied.position.next - 1) + 1;
+    const next = state.isEmpty ? (state.fetchOffset ?? afterLast) : afterLast;
+    const { topicId } = copied.position;
+    if (records.length === 0 && stored?.next === next && stored.topicId === topicId) return undefined;
+    copied.position = { next, topicId };
+    copied.stored = copied.position;
+    return { records, offset: { offset: next - 1, ...(topicId === undefined ? {} : { topic_id: topicId }) } };
+  }
+
+  /** Moves the partitions whose positions are not in their logs to the start, and fetches more records. */
+  async fetchMore(): Promise<void> {
+    const partitions = [...this.#outOfRange];
+    const requested = partitions.map(({ state: { topic, partition } }) => ({ topic, partition }));
+    const starts =
+      requested.length === 0 ? [] : await this.#options.source.admin().records.offsets(requested, "earliest");
+    for (const [index, copied] of partitions.entries()) {
+      const { state, position } = copied;
+      const start = starts[index];
+      this.#outOfRange.delete(copied);
+      state.isPaused = false;
+      // After an error the broker rejects the position again.
+      if (start === undefined || start.error !== undefined || start.offset === position.next) continue;
+      this.#options.lost(
+        start.offset > position.next
+          ? `The offsets ${position.next} to ${start.offset - 1} of ${state.name} were deleted in the source before they were copied.`
+          : `The source's ${state.name} ends before offset ${position.next}, so it is copied again from its start.`,
+      );
+      this.#seek(copied, { ...position, next: start.offset });
+    }
+    this.#reader.wake();
+  }
+
+  close(): void {
+    this.#reader.close();
+  }
+
+  #sourcePartitionOf({ topic, partition }: Named): SourcePartition {
+    // The order of the fields matters: MirrorMaker 2 compares the text.
+    return { cluster: this.#options.context.config["source.cluster.alias"], partition, topic };
+  }
+
+  #storedOf(named: Named): Position | undefined {
+    const removed = this.#removed.get(partitionName(named));
+    if (removed !== undefined) return removed;
+    const { offset, topic_id: id } = this.#options.context.offsetOf(this.#sourcePartitionOf(named)) ?? {};
+    const topicId = typeof id === "string" ? id : undefined;
+    // For MirrorMaker 2, -1 means that there is no offset.
+    const isValid = typeof offset === "number" && offset >= (topicId === undefined ? 0 : -1);
+    return isValid ? { next: offset + 1, topicId } : undefined;
+  }
+
+  #resume(named: Named, topicId: string | undefined): void {
+    const stored = this.#storedOf(named);
+    if (stored !== undefined) this.#identify(this.#add(named, stored, stored), topicId);
+  }
+
+  #add(named: Named, position: Position, stored: Position | undefined): MirroredPartition {
+    const state = this.#reader.add({ topic: named.topic, partition: named.partition, offset: position.next });
+    state.topicId = position.topicId;
+    const copied = { state, sourcePartition: this.#sourcePartitionOf(named), position, stored, previous: undefined };
+    this.#copied.set(partitionName(named), copied);
+    this.#removed.delete(partitionName(named));
+    return copied;
+  }
+
+  /** The reader calls it for a position that is not in the log, and for a topic with a new id. */
+  #rejected(state: PartitionState): void {
+    const copied = this.#copied.get(partitionName(state));
+    if (copied === undefined) return;
+    const topicId = nonZeroTopicId(state.topicId);
+    if (topicId !== undefined && topicId !== copied.position.topicId) this.#identify(copied, topicId);
+    else {
+      state.isPaused = true;
+      this.#outOfRange.add(copied);
+    }
+    this.#options.changed();
+  }
+
+  /** A position without an id is assumed to belong to the current topic. */
+  #identify(copied: MirroredPartition, topicId: string | undefined): void {
+    const { position, previous, state } = copied;
+    if (topicId === undefined || topicId === position.topicId) return;
+    state.topicId = topicId;
+    if (position.topicId === undefined) {
+      copied.position = { ...position, topicId };
+      return;
+    }
+    this.#options.lost(
+      `${state.name} was deleted and created again, and is copied from its start. The copy has the earlier topic's records before offset ${position.next}, and lacks any later ones.`,
+    );
+    copied.previous = position;
+    this.#seek(copied, previous?.topicId === topicId ? previous : { next: 0, topicId });
+  }
+
+  #seek(copied: MirroredPartition, position: Position): void {
+    copied.position = position;
+    copied.state.highWatermark = -1;
+    copied.state.seek(position.next);
+  }
+}
+
+interface Named {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+export function partitionName({ topic, partition }: Named): string {
+  return `${topic}-${partition}`;
+}

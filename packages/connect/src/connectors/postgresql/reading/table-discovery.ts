@@ -1,0 +1,287 @@
+/**
+ * Compares the catalogue and the publication with the tables that are known, and finds those that need a snapshot.
+ *
+ * Invariant: a table is only stored as known if its topic has all its rows, or if it is listed as unfinished. A table
+ * whose rows or changes cannot be read is named in the connector's status.
+ */
+import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../../connector/index.ts";
+import { isCompacted, partitionsOf } from "../../debezium/earlier-rows.ts";
+import { topicName } from "../../debezium/envelope-schema.ts";
+import { KnownTables } from "../../debezium/known-tables.ts";
+import { keyColumns, matcherOf } from "../../debezium/table-names.ts";
+import type { SourceStatus } from "../../source-status.ts";
+import {
+  isEmpty,
+  listColumns,
+  listTables,
+  type TableName,
+  type TableState,
+  tableText,
+} from "../catalog/table-catalog.ts";
+import type { Database } from "../connections/database.ts";
+import type { Relation } from "../pgoutput.ts";
+import type { Publication, Published } from "../replication/publication.ts";
+import { resnapshotHint } from "../replication/start-position.ts";
+import { type definitions, isTableRead, topicPrefix } from "../settings.ts";
+import {
+  droppedTable,
+  identityProblem,
+  lostPartition,
+  omittedOperations,
+  type Publisher,
+  publishProblem,
+  readProblem,
+  redefinedKey,
+} from "../table-problems.ts";
+import type { LoadingTables } from "./loading-tables.ts";
+import {
+  type AlterationChecks,
+  alterationOf,
+  type CurrentState,
+  removedTableFingerprint,
+  isKeyRedefined,
+  fingerprintOf,
+  type TableFingerprint,
+} from "./table-fingerprints.ts";
+
+/** So many tables are remembered that are no longer read. */
+const formerTablesMax = 1000;
+
+export interface DiscoveredTable extends TableState {
+  readonly published: Published | undefined;
+  /** The connector has to add it to the publication. */
+  readonly isToPublish: boolean;
+}
+
+/** For the changes of a table or partition that is gone when they are read. */
+interface RememberedTable extends TableName {
+  readonly id: number;
+  readonly key: readonly string[];
+  readonly publishedColumns: readonly string[] | undefined;
+}
+
+export interface TableDiscoveryOptions {
+  readonly database: Database;
+  readonly publication: Publication;
+  readonly loading: LoadingTables;
+  readonly status: SourceStatus;
+  readonly user: string;
+}
+
+export class TableDiscovery {
+  readonly #context: SourceContext<typeof definitions>;
+  readonly #options: TableDiscoveryOptions;
+  readonly #isRead: (table: TableName) => boolean;
+  readonly #isColumnRead: (column: string) => boolean;
+  readonly #customKeyOf: (table: string) => readonly string[] | undefined;
+  readonly #known: KnownTables<TableFingerprint>;
+  readonly #remembered = new Map<number, RememberedTable>();
+  /** The names of all tables and partitions at the last survey, by their ids. */
+  #names = new Map<number, string>();
+  #readable: readonly DiscoveredTable[] = [];
+
+  constructor(context: SourceContext<typeof definitions>, options: TableDiscoveryOptions) {
+    this.#context = context;
+    this.#options = options;
+    this.#isRead = isTableRead(context.config);
+    this.#isColumnRead = matcherOf(context.config["column.include.list"], context.config["column.exclude.list"]);
+    this.#customKeyOf = keyColumns(context.config["message.key.columns"]);
+    this.#known = new KnownTables(context, topicPrefix(context.config, context.name));
+    for (const [name, mark] of this.#known.tables ?? []) {
+      const dot = name.indexOf(".");
+      this.#remember({ schema: name.slice(0, dot), table: name.slice(dot + 1) }, mark, undefined);
+    }
+  }
+
+  /** The tables whose rows can be read, as of the last survey. */
+  get readable(): readonly DiscoveredTable[] {
+    return this.#readable;
+  }
+
+  remembered(relationId: number): RememberedTable | undefined {
+    return this.#remembered.get(relationId);
+  }
+
+  isNew(relation: Relation): boolean {
+    return this.#isRead(relation) && this.#names.get(relation.id) !== tableText(relation);
+  }
+
+  /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
+  async *run(position: () => SourceBatch, { isFirst } = { isFirst: false }): AsyncGenerator<SourceBatch> {
+    const { loading, status } = this.#options;
+    const { states, publisher, existing } = await this.#read();
+    if (!isFirst) this.#reportRemovedRows(states, existing);
+    const unfinished = loading.unfinished.join();
+    const marks = new Map<string, TableFingerprint>();
+    const problems = omittedOperations(publisher);
+    const readable: DiscoveredTable[] = [];
+    for (const state of states) {
+      const name = tableText(state.table);
+      const published = publisher.publication?.of(state.table);
+      const unreadable = readProblem(state.table, publisher.user);
+      const unpublishable = published
+        ? undefined
+        : (identityProblem(state.table) ?? publishProblem(state.table, publisher) ?? unreadable);
+      const table = { ...state.table, published, isToPublish: published === undefined && unpublishable === undefined };
+      const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
+      const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
+        state.columns.some((column) => column.name === each),
+      );
+      const mark = { ...fingerprintOf(state, earlier), customKey };
+      this.#remember(table, mark, published);
+      const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
+      const cause = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
+      if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
+      if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
+        if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
+        continue;
+      }
+      const canTruncate = hasNewKey && cause !== undefined && (await this.#canTruncate(table, mark));
+      if (hasNewKey && !canTruncate) status.addDifference(redefinedKey(table));
+      const isRekeyed = canTruncate || (earlier?.isRekeyed === true && loading.has(table));
+      marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
+      readable.push(table);
+      if (cause !== undefined) {
+        if (!isFirst && !loading.has(table))
+          this.#context.logger.info("A table needs a snapshot", { table: name, cause });
+        loading.expect(table, {
+          isStreamed: !isFirst && published !== undefined,
+          hasRows: earlier !== undefined && earlier.entry !== null,
+        });
+      }
+      if (isRekeyed) loading.markRekeyed(table);
+    }
+    // The changes of a table without a key are held until its rows are written, so it is read first.
+    const hasKey = (table: TableName): number => Math.sign(marks.get(tableText(table))?.key.length ?? 0);
+    this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
+    status.setProblems(problems);
+    yield* status.store();
+    if (isFirst || loading.unfinished.join() !== unfinished) yield position();
+    yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
+    const gone = loading.unfinished.filter((name) => !marks.has(name));
+    for (const name of gone) loading.forget(name);
+    if (gone.length > 0) yield position();
+  }
+
+  /** A truncate record has no key, so a compacted topic refuses it, and it has no order with rows in other partitions. */
+  async #canTruncate(table: TableName, { key, customKey = [] }: TableMark): Promise<boolean> {
+    if (key.length + customKey.length === 0) return true;
+    const { kafka, config, name } = this.#context;
+    const topic = topicName(`${topicPrefix(config, name)}.${tableText(table)}`);
+    const { length } = await partitionsOf(kafka, topic);
+    // Without that topic, transforms route the records to an unknown one.
+    return length === 1 && !(await isCompacted(kafka, topic));
+  }
+
+  /** PostgreSQL sends no changes for the rows of a table or partition that is dropped or detached. */
+  #reportRemovedRows(states: readonly CurrentState[], existing: ReadonlySet<string>): void {
+    const { status } = this.#options;
+    const current = new Map(states.map(({ table }) => [tableText(table), table]));
+    for (const [name, { id, entry, partitions }] of this.#known.tables ?? []) {
+      if (entry === null || id === removedTableFingerprint.id) continue;
+      if (!existing.has(name)) status.addDifference(droppedTable(name));
+      const table = current.get(name);
+      const remaining = new Set(table?.partitions.map((partition) => partition.id));
+      if (table?.id === id && partitions.some(([each]) => !remaining.has(each)))
+        status.addDifference(lostPartition(table));
+    }
+  }
+
+  /** `existing`: the names of all tables, also of those that are not read. */
+  async #read(): Promise<{
+    readonly states: readonly CurrentState[];
+    readonly publisher: Publisher;
+    readonly existing: ReadonlySet<string>;
+  }> {
+    const { database, user } = this.#options;
+    const settings = this.#context.config;
+    // A rewrite is only recognized if the new file and the altered column are in the same survey.
+    const { all, catalog } = await database.atOneMoment(async (moment) => {
+      const all = await listTables(moment);
+      const ids = all.filter(this.#isRead).map(({ id }) => id);
+      return { all, catalog: await listColumns(moment, ids) };
+    });
+    const publication = await this.#options.publication.state();
+    if (publication === undefined) {
+      throw new ConfigurationRefused(
+        `the publication ${settings["publication.name"]} was dropped, and changes were lost. ${resnapshotHint}`,
+      );
+    }
+    this.#names = new Map(
+      all.flatMap((table) => [table, ...table.partitions]).map((each) => [each.id, tableText(each)]),
+    );
+    const tables = all.filter(this.#isRead);
+    const columns = Map.groupBy(catalog, ({ tableId }) => tableId);
+    const states = tables.map((table): CurrentState => {
+      return { table, columns: columns.get(table.id) ?? [], entry: publication.of(table)?.id ?? null };
+    });
+    return { states, publisher: { settings, user, publication }, existing: new Set(all.map(tableText)) };
+  }
+
+  /** The most recent ones first. Their deletions are lost, which the status says if they are read again. */
+  #formerTables(marks: ReadonlyMap<string, TableFingerprint>): (readonly [string, TableFingerprint])[] {
+    return [...(this.#known.tables ?? [])]
+      .filter(([name, { entry }]) => entry !== null && !marks.has(name))
+      .slice(0, formerTablesMax)
+      .map(([name]) => [name, removedTableFingerprint]);
+  }
+
+  get #takesSnapshots(): boolean {
+    return this.#context.config["snapshot.mode"].startsWith("initial");
+  }
+
+  #firstCause({ isToPublish }: DiscoveredTable): string | undefined {
+    return this.#takesSnapshots || isToPublish ? "the connector is new" : undefined;
+  }
+
+  async #causeOfSnapshot(
+    table: DiscoveredTable,
+    state: CurrentState,
+    earlier: TableFingerprint | undefined,
+    hasNewKey: boolean,
+  ): Promise<string | undefined> {
+    const { status } = this.#options;
+    const name = tableText(table);
+    const isReplaced =
+      earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || earlier.entry !== state.entry);
+    // A truncate record precedes the snapshot of a table without a key.
+    const hasKey = fingerprintOf(state, undefined).key.length > 0 || this.#customKeyOf(name) !== undefined;
+    if (isReplaced && (hasKey || !this.#takesSnapshots)) {
+      status.addDifference(
+        `${name} was replaced, or was not read or published for some time. Sinks keep the rows that were deleted then, so delete those there.`,
+      );
+    }
+    if (table.isToPublish) return "it is not published yet";
+    if (table.published === undefined || !this.#takesSnapshots) return undefined;
+    if (earlier === undefined || earlier.id !== table.id) return "it is new";
+    if (earlier.entry !== state.entry) return "its entry in the publication is new";
+    if (hasNewKey) return this.#context.config["snapshot.on.alter"] ? "its key has changed" : undefined;
+    const alteration = await alterationOf(earlier, state, this.#alterationChecks(table));
+    if (alteration === undefined || this.#context.config["snapshot.on.alter"]) return alteration;
+    status.addDifference(
+      `The records of ${name} may be outdated, because ${alteration}. Reset the offsets to read it again; with snapshot.on.alter=true that happens by itself.`,
+    );
+    return undefined;
+  }
+
+  #alterationChecks(table: DiscoveredTable): AlterationChecks {
+    const customKey = this.#customKeyOf(tableText(table));
+    return {
+      isWritten: ({ name, isPrimaryKey, isInIdentityIndex }) =>
+        (customKey?.includes(name) ?? (isPrimaryKey || isInIdentityIndex)) ||
+        (this.#isColumnRead(`${tableText(table)}.${name}`) && (table.published?.columns?.includes(name) ?? true)),
+      isEmpty: ({ id }) => isEmpty(this.#options.database, id),
+    };
+  }
+
+  #remember({ schema, table }: TableName, mark: TableFingerprint, published: Published | undefined): void {
+    const key = mark.columns.filter(([position]) => mark.key.includes(position)).map(([, name]) => name);
+    const remembered = { schema, table, id: mark.id, key, publishedColumns: published?.columns };
+    for (const id of [mark.id, ...mark.partitions.map(([each]) => each)]) this.#remembered.set(id, remembered);
+  }
+}
+
+/** Debezium and earlier versions stored no tables. Those that are published count as known. */
+function adopted(state: CurrentState): ReadonlyMap<string, TableFingerprint> {
+  return new Map([[tableText(state.table), fingerprintOf(state, undefined)]]);
+}

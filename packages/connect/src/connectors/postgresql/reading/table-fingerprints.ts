@@ -1,0 +1,128 @@
+/** What is stored about a table, to find out later whether its topic still has all its rows. */
+import type { CatalogColumn, Partition, TableState } from "../catalog/table-catalog.ts";
+
+/** `version` is null if a rewrite changes it by itself, as it does for a column that was added with a default. */
+type ColumnMark = readonly [
+  position: number,
+  name: string,
+  typeId: number,
+  typeModifier: number,
+  version: string | null,
+];
+
+export interface TableFingerprint {
+  readonly id: number;
+  readonly fileId: number;
+  /** The id of its entry in the publication; null if it has none. */
+  readonly entry: string | null;
+  /** Also those that were dropped, since a sink keeps their values. */
+  readonly columns: readonly ColumnMark[];
+  /** The positions of the key's columns. */
+  readonly key: readonly number[];
+  readonly partitions: readonly (readonly [id: number, fileId: number])[];
+  /** Its columns in `message.key.columns`. Earlier versions did not store them. */
+  readonly customKey?: readonly string[];
+  /** Its key was redefined, and the snapshot after that is unfinished. */
+  readonly isRekeyed?: true;
+}
+
+/** Of a table that was read and no longer is. No table has its id, so one with that name counts as replaced. */
+export const removedTableFingerprint: TableFingerprint = {
+  id: 0,
+  fileId: 0,
+  entry: "former",
+  columns: [],
+  key: [],
+  partitions: [],
+};
+
+export interface CurrentState {
+  readonly table: TableState;
+  readonly columns: readonly CatalogColumn[];
+  readonly entry: string | null;
+}
+
+export function fingerprintOf(
+  { table, columns, entry }: CurrentState,
+  earlier: TableFingerprint | undefined,
+): TableFingerprint {
+  const isDropped = ([position, name]: ColumnMark): boolean =>
+    !columns.some((each) => each.position === position || each.name === name);
+  const primary = columns.filter(({ isPrimaryKey }) => isPrimaryKey);
+  const key = primary.length > 0 ? primary : columns.filter(({ isInIdentityIndex }) => isInIdentityIndex);
+  return {
+    id: table.id,
+    fileId: table.fileId,
+    entry,
+    columns: [...columns.map(columnMark), ...(earlier?.id === table.id ? earlier.columns.filter(isDropped) : [])],
+    key: key.map(({ position }) => position),
+    partitions: table.partitions.map(({ id, fileId }) => [id, fileId]),
+  };
+}
+
+function columnMark({ position, name, typeId, typeModifier, isFilled, version }: CatalogColumn): ColumnMark {
+  return [position, name, typeId, typeModifier, isFilled ? null : version];
+}
+
+function hasNewFiles(earlier: TableMark, table: TableState): boolean {
+  const files = new Map(earlier.partitions);
+  return (
+    table.fileId !== earlier.fileId || table.partitions.some(({ id, fileId }) => (files.get(id) ?? fileId) !== fileId)
+  );
+}
+
+/** `text` and `varchar`, whose values and schemas are the same. */
+const textTypeIds: ReadonlySet<number> = new Set([25, 1043]);
+
+/** Whether the records of existing rows may get other key bytes. `customKey`: the columns in `message.key.columns`. */
+export function isKeyRedefined(earlier: TableMark, current: CurrentState, customKey: readonly string[]): boolean {
+  const keyOf = ({ columns, key }: TableMark, custom: readonly string[]): readonly ColumnMark[] => {
+    const chosen = custom.flatMap((wanted) => columns.filter(([, name]) => name === wanted));
+    return chosen.length > 0 ? chosen : columns.filter(([position]) => key.includes(position));
+  };
+  const before = keyOf(earlier, earlier.customKey ?? customKey);
+  const now = keyOf(markOf(current, earlier), customKey);
+  const isRewritten = hasNewFiles(earlier, current.table);
+  const isSame = ([position, name, typeId, typeModifier, version]: ColumnMark, index: number): boolean => {
+    const [oldPosition, oldName, oldType = 0, oldModifier, oldVersion] = before[index] ?? [];
+    if (oldPosition !== position || oldName !== name) return false;
+    const isSameType = oldType === typeId && oldModifier === typeModifier;
+    if (isRewritten) return isSameType && (oldVersion ?? version) === version;
+    return isSameType || (textTypeIds.has(oldType) && textTypeIds.has(typeId));
+  };
+  return before.length !== now.length || !now.every(isSame);
+}
+
+export interface AlterationChecks {
+  /** Whether records have the column. */
+  isWritten(column: CatalogColumn): boolean;
+  isEmpty(partition: Partition): Promise<boolean>;
+}
+
+/**
+ * Describes an ALTER TABLE that may have changed records, for which PostgreSQL sends no changes. Undefined if there was
+ * none. After a rewrite any altered column counts, since the catalogue does not show the expression of USING.
+ */
+export async function alterationOf(
+  earlier: TableFingerprint,
+  current: CurrentState,
+  { isWritten, isEmpty }: AlterationChecks,
+): Promise<string | undefined> {
+  const { table, columns } = current;
+  const files = new Map(earlier.partitions);
+  for (const partition of table.partitions) {
+    if (partition.isAttached && !files.has(partition.id) && !(await isEmpty(partition)))
+      return `the partition ${partition.table} was attached`;
+  }
+  const isRewritten = hasNewFiles(earlier, table);
+  for (const { position, name, typeId, typeModifier, isFilled, version } of columns.filter(isWritten)) {
+    const [, oldName, oldType, oldModifier, oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
+    if (oldName === undefined) {
+      const isReplacement = earlier.columns.some(([, former]) => former === name);
+      if (isFilled || isReplacement || isRewritten) return `the column ${name} was added`;
+    } else if (oldName !== name) return `the column ${oldName} was renamed`;
+    else if (isRewritten && (oldType !== typeId || oldModifier !== typeModifier || (oldVersion ?? version) !== version))
+      return `the column ${name} was rewritten`;
+  }
+  return undefined;
+}

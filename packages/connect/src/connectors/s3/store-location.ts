@@ -1,0 +1,37 @@
+/** Opens the store that the settings name. */
+import { reasonOf } from "../../connect-error.ts";
+import type { ConnectorContext, SettingError } from "../../connector/index.ts";
+import { ConfigurationRefused } from "../../connector/index.ts";
+import type { OpenStore } from "./object-names.ts";
+import type { definitions } from "./settings.ts";
+
+type Context = ConnectorContext<typeof definitions>;
+
+export async function openStore({ config, openObjectStore }: Context): Promise<OpenStore> {
+  const { url, "s3.bucket.name": named } = config;
+  if (url !== undefined && !/^s3:\/\//i.test(url)) return { store: await openObjectStore({ folder: url }), prefix: "" };
+  const [bucket = named, ...path] = url?.slice("s3://".length).split("/") ?? [];
+  if (bucket === undefined || bucket === "")
+    throw new ConfigurationRefused("url is missing: s3://BUCKET/PREFIX, or a folder.");
+  const store = await openObjectStore({
+    bucket,
+    endpoint: config["store.url"],
+    region: config["s3.region"],
+    isPathStyle: config["store.url"] !== undefined && config["s3.path.style.access.enabled"],
+    accessKeyId: config["aws.access.key.id"],
+    secretAccessKey: config["aws.secret.access.key"],
+  });
+  return { store, prefix: path.flatMap((folder) => (folder === "" ? [] : [`${folder}/`])).join("") };
+}
+
+/** Asks the store for a name that no object has. */
+export async function validateObjectStore(context: Context): Promise<readonly SettingError[]> {
+  const setting = context.config.url === undefined ? "s3.bucket.name" : "url";
+  try {
+    const { store, prefix } = await openStore(context);
+    for await (const _ of store.list(`${prefix}${context.config["topics.dir"]}/`)) break;
+    return [];
+  } catch (error) {
+    return [{ setting, message: reasonOf(error) }];
+  }
+}

@@ -1,0 +1,30 @@
+/** Authenticates users with HTTP Basic, as clients of Kafka Connect do, against the cluster's own users. */
+import type { FastifyRequest } from "fastify";
+import { authenticateRequest } from "../http-security/authenticate-request.ts";
+import type { ForwardedUser } from "../http-security/forward-request.ts";
+import type { UserSessions } from "../http-security/user-sessions.ts";
+import { allPermissions, type Permissions, permissionsOf } from "./permissions.ts";
+
+interface ConnectSession extends Disposable {
+  readonly permissions: Permissions;
+  /** For requests to other workers. */
+  readonly user: ForwardedUser;
+}
+
+/** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
+export type Authenticator = (request: FastifyRequest) => Promise<ConnectSession>;
+
+/** Without `sessions`, no login is required, and everybody has all permissions. */
+export function createAuthenticator(sessions: UserSessions | undefined): Authenticator {
+  if (sessions === undefined)
+    return async () => ({ permissions: allPermissions, user: { authorization: "" }, [Symbol.dispose]: () => {} });
+  return async (request) => {
+    const session = await authenticateRequest(sessions, request);
+    const { name, kafka } = session.user;
+    return {
+      permissions: permissionsOf(name, kafka),
+      user: { forwardedFor: session.forwardedFor },
+      [Symbol.dispose]: () => session[Symbol.dispose](),
+    };
+  };
+}

@@ -1,0 +1,32 @@
+/**
+ * Who may use the worker. The permissions on the cluster decide: DESCRIBE to read, ALTER to change, since connectors work
+ * with the worker's own permissions.
+ */
+import type { Kafka } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
+import { ConnectError } from "@samsa/connect";
+import { describeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
+import { describeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
+
+/** With Kafka's numbers of these operations. */
+const operations = { ALTER: 7, DESCRIBE: 8 } as const;
+export type Permission = keyof typeof operations;
+
+export type Permissions = (permission: Permission) => Promise<void>;
+
+export const allPermissions: Permissions = async () => {};
+
+const api = { request: describeClusterRequest, response: describeClusterResponse, highestVersion: 0 };
+const responseTimeoutMs = 10_000;
+
+/** `kafka` is logged in as the user. Rejects with a 403 that names the missing permission. */
+export function permissionsOf(user: string, kafka: Kafka): Permissions {
+  return async (permission) => {
+    const { cluster } = kafka;
+    const deadline = new Deadline(cluster.world.clock, responseTimeoutMs);
+    const message = { includeClusterAuthorizedOperations: true };
+    const response = await cluster.send("any", api, () => message, { deadline });
+    if ((response.clusterAuthorizedOperations & (1 << operations[permission])) !== 0) return;
+    throw new ConnectError(403, `User:${user} has no permission to ${permission} the cluster.`);
+  };
+}

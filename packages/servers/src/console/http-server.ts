@@ -1,0 +1,63 @@
+/**
+ * The console's HTTP server, used by nodes and by `samsa console`: with one shared login, or with a login for each
+ * user.
+ */
+import type { Kafka } from "@samsa/client";
+import { createConsoleServer, type NodeInternals, type SharedContext } from "@samsa/console/server";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import type { LogIn } from "../http-security/cluster-login.ts";
+import { httpsServer } from "../http-security/https-server.ts";
+import type { ServerCertificate } from "../http-security/server-certificate.ts";
+import { UserSessions } from "../http-security/user-sessions.ts";
+import type { ConsoleConnectOptions } from "./connect-worker.ts";
+import type { ConsoleRegistryOptions } from "./schema-reader.ts";
+import type { ConsoleTablesOptions } from "./tables-catalog.ts";
+
+/** How long one unresponsive broker may delay the answers of the others. */
+const brokerTimeoutMs = 2000;
+
+export interface ConsoleHttpServerOptions {
+  /** One client for all visitors, or the function that logs in each of them. */
+  readonly login: Kafka | LogIn;
+  readonly bootstrapServers: string;
+  /** The certificate for HTTPS; undefined for HTTP. */
+  readonly certificate: ServerCertificate | undefined;
+  readonly inside: NodeInternals | undefined;
+  readonly isReadOnly: boolean;
+  /** Undefined without a schema registry. */
+  readonly registry?: ConsoleRegistryOptions | undefined;
+  /** Undefined without a Connect worker. */
+  readonly connect?: ConsoleConnectOptions | undefined;
+  /** Undefined without tables. */
+  readonly tables?: ConsoleTablesOptions | undefined;
+  readonly pagesDirectory: string;
+  readonly allowedHosts: readonly string[];
+  readonly clusters?: SharedContext["clusters"];
+  readonly loginFile?: string | undefined;
+}
+
+export async function createConsoleHttpServer(
+  options: ConsoleHttpServerOptions,
+): ReturnType<typeof createConsoleServer> {
+  const { login, certificate, pagesDirectory, allowedHosts } = options;
+  const { bootstrapServers, inside, isReadOnly, registry, connect, tables, clusters, loginFile } = options;
+  const { clock } = createRealWorld({ logger: silentLogger });
+  const signsIn = typeof login === "function";
+  const schemas = registry && (await import("./schema-reader.ts")).schemaReaders(registry, signsIn);
+  const workers = connect && (await import("./connect-worker.ts")).connectWorkers(connect, signsIn);
+  const catalogs = tables && (await import("./tables-catalog.ts")).tablesCatalogs(tables, signsIn);
+  const surroundings = {
+    ...{ clock, bootstrapServers, inside, isReadOnly, clusters, loginFile },
+    ...{ ...schemas, ...workers, ...catalogs },
+  };
+  const createServer =
+    certificate && ((response: Parameters<typeof httpsServer>[1]) => httpsServer(certificate, response));
+  const page = { pagesDirectory, allowedHosts, createServer };
+  if (typeof login === "function") {
+    const sessions = new UserSessions({ clock, logIn: login });
+    const server = await createConsoleServer({ ...page, surroundings, people: sessions });
+    return server.addHook("onClose", () => sessions.close());
+  }
+  const context = { ...surroundings, kafka: login, admin: login.admin({ brokerTimeoutMs }) };
+  return createConsoleServer({ ...page, context });
+}

@@ -1,0 +1,52 @@
+/** The console's port in the node's process, which serves metrics and health itself and passes other connections on. */
+import { createServer } from "node:net";
+import type { AttachedServer, Attachment } from "../definition/define-server.ts";
+import { metricsRequireToken } from "../http-security/open-listener.ts";
+import { metricsSettingsOf } from "../settings/metrics-settings.ts";
+import { ConsoleConnections } from "./console-connections.ts";
+import type { MessageToNode } from "./console-messages.ts";
+import {
+  isMonitoringRequest,
+  isTlsHandshake,
+  monitoringHandler,
+  peekServerOptions,
+  readFirstBytes,
+  redirectToHttps,
+} from "./first-bytes.ts";
+
+/** Rejects with `StartError`, or with the system's error if the port cannot be opened. */
+export async function openConsole(attached: AttachedServer<unknown>): Promise<Attachment> {
+  const { config, watched, address } = attached;
+  const { host, hosts } = address;
+  const { isHttps } = attached.access();
+  const { token } = metricsSettingsOf(config.layers.fixed);
+  const watch = monitoringHandler({
+    node: watched,
+    access: { token, isSecured: metricsRequireToken(config, host), names: hosts },
+  });
+  const connections = new ConsoleConnections(attached);
+  const server = createServer(peekServerOptions, (connection) =>
+    readFirstBytes(connection, (head) => {
+      if (isMonitoringRequest(head)) watch(connection, head);
+      else if (isHttps && !isTlsHandshake(head)) redirectToHttps(connection, head);
+      else connections.take(connection, head);
+    }),
+  );
+  await new Promise<void>((resolve, reject) => {
+    // The listener stays registered: later errors, such as EMFILE, concern single connections only.
+    server.on("error", reject);
+    server.listen({ port: address.port, ...(host === "" ? {} : { host }) }, resolve);
+  });
+  const bound = server.address();
+  return {
+    isOnDemand: true,
+    port: typeof bound === "object" && bound !== null ? bound.port : address.port,
+    receive: (message: MessageToNode) => void connections.receive(message),
+    ready: () => connections.ready(),
+    ended: () => connections.ended(),
+    close() {
+      server.close();
+      connections.close();
+    },
+  };
+}

@@ -1,0 +1,37 @@
+/** Logs in the user of a request with HTTP Basic, against the cluster's own users. */
+import type { FastifyRequest } from "fastify";
+import { basicCredentials } from "./basic-credentials.ts";
+import type { Credentials } from "./cluster-login.ts";
+import { forwardedForHeader } from "./forwarded-for-header.ts";
+import { HttpError } from "./http-error.ts";
+import { LoginError, loginErrorStatus } from "./login-error.ts";
+import type { UserSession, UserSessions } from "./user-sessions.ts";
+
+export interface RequestSession extends UserSession {
+  readonly credentials: Credentials;
+  /** The user's IP address for another server, signed so that the brokers can verify it. */
+  readonly forwardedFor: string | undefined;
+}
+
+/** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
+export async function authenticateRequest(
+  sessions: UserSessions,
+  { headers, socket }: Pick<FastifyRequest, "headers" | "socket">,
+  credentials: Credentials | undefined = basicCredentials(headers.authorization ?? ""),
+): Promise<RequestSession> {
+  if (credentials === undefined)
+    throw new HttpError(401, "Log in with the name and the password of a user of the cluster.");
+  const forwardedFor = headers[forwardedForHeader]?.toString();
+  const session = await sessions
+    .enter({ ...credentials, forwardedFor }, socket.remoteAddress)
+    .catch((error: unknown) => {
+      throw error instanceof LoginError ? new HttpError(loginErrorStatus[error.code], error.message) : error;
+    });
+  const { sasl } = session.user.options;
+  return {
+    user: session.user,
+    credentials,
+    forwardedFor: sasl && "forwardedFor" in sasl ? sasl.forwardedFor : undefined,
+    [Symbol.dispose]: () => session[Symbol.dispose](),
+  };
+}

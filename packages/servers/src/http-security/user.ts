@@ -1,0 +1,97 @@
+/** A person who has logged in to the cluster through one of Samsa's web servers. */
+import type { Kafka, KafkaOptions } from "@samsa/client";
+import type { Clock } from "@samsa/env";
+import type { Credentials, LoggedIn, LogIn } from "./cluster-login.ts";
+import { LoginError } from "./login-error.ts";
+
+/** How often the credentials are checked again: Kafka does not close existing connections when a password changes. */
+const checkMs = 60_000;
+/**
+ * The client is closed after this many checks without a visit. It is not closed at once, because clients without
+ * cookies log in for each request.
+ */
+const emptyChecksMax = 5;
+
+export interface User {
+  readonly name: string;
+  /** Logged in as the person. */
+  readonly kafka: Kafka;
+  /** To create further clients that are logged in as the person. */
+  readonly options: KafkaOptions;
+  /** Aborted when the credentials are no longer valid, at most a minute later. */
+  readonly ended: AbortSignal;
+}
+
+export interface UserOptions {
+  readonly clock: Clock;
+  readonly logIn: LogIn;
+  readonly credentials: Credentials;
+  readonly loggedIn: LoggedIn;
+  /** Called when the person's client is closed. */
+  readonly left: () => void;
+}
+
+export class LoggedInUser implements User {
+  readonly name: string;
+  readonly kafka: Kafka;
+  readonly options: KafkaOptions;
+  readonly #options: UserOptions;
+  readonly #ending = new AbortController();
+  #sessions = 0;
+  #emptyChecks = 0;
+
+  constructor(options: UserOptions) {
+    this.#options = options;
+    this.name = options.loggedIn.name;
+    this.kafka = options.loggedIn.kafka;
+    this.options = options.loggedIn.options;
+    this.#checkLater();
+  }
+
+  get ended(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  visit(): Disposable & { readonly user: User } {
+    this.#sessions++;
+    let isOver = false;
+    return {
+      user: this,
+      [Symbol.dispose]: () => {
+        if (!isOver) this.#sessions--;
+        isOver = true;
+      },
+    };
+  }
+
+  async end(): Promise<void> {
+    if (this.ended.aborted) return;
+    this.#options.left();
+    this.#ending.abort();
+    // Unsent records are lost; the cluster would reject them anyway.
+    await this.kafka.close().catch(() => {});
+  }
+
+  #checkLater(): void {
+    this.#options.clock.setTimer(checkMs, () => void this.#check(), { background: true });
+  }
+
+  async #check(): Promise<void> {
+    if (this.ended.aborted) return;
+    this.#emptyChecks = this.#sessions === 0 ? this.#emptyChecks + 1 : 0;
+    if (this.#emptyChecks >= emptyChecksMax || !(await this.#isKnown())) await this.end();
+    else this.#checkLater();
+  }
+
+  /** Returns true if the cluster cannot be reached, because then it has not rejected the credentials. */
+  async #isKnown(): Promise<boolean> {
+    const { logIn, credentials, loggedIn } = this.#options;
+    try {
+      const { kafka } = await logIn(credentials, loggedIn);
+      await kafka.close();
+      return true;
+    } catch (error) {
+      return !(error instanceof LoginError);
+    }
+  }
+}

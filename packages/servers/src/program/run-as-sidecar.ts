@@ -1,0 +1,123 @@
+/** Runs a server with the setup that its node sends, and reports to the node. */
+
+import { KafkaError, type KafkaOptions } from "@samsa/client";
+import { firstFailure, isUserFacingError, StartError } from "@samsa/commands/calling";
+import { saslOptionsOf } from "@samsa/commands/logins";
+import { createRealWorld, type Logger, messageOf } from "@samsa/env";
+import { addressKeys } from "../definition/define-server.ts";
+import type { FailureMessage, ListeningMessage, MessageFromServer, SetupMessage } from "../definition/messages.ts";
+import { certificateFromNode } from "../http-security/certificate-of-node.ts";
+import type { ServerCertificate } from "../http-security/server-certificate.ts";
+import { createLogLines, logToOutput } from "../process/log-lines.ts";
+import type { LogOptions } from "../process/log-options.ts";
+import { PortError, runServer } from "../server-setup/run-server.ts";
+import type { NodeChannel, Open, ServerSetup } from "../server-setup/setup.ts";
+import { serverTable } from "../server-table.ts";
+import { withLocalRoutes } from "./local-routes.ts";
+
+interface ProgramOptions {
+  readonly name: string;
+  readonly log: LogOptions | undefined;
+}
+
+const node: NodeChannel = {
+  // If the node has exited, the closed channel stops this process.
+  send: (message) => void process.send?.(message, undefined, undefined, () => {}),
+  onMessage: (listener) => void process.on("message", listener as (message: unknown) => void),
+};
+
+/** Ends the process. */
+export async function runAsSidecar({ name, log }: ProgramOptions): Promise<void> {
+  const definition = serverTable.find((server) => server.name === name);
+  if (definition === undefined) throw new Error(`There is no server ${name}.`);
+  process.title = definition.processTitle;
+  const exit = () => process.exit();
+  process.on("disconnect", exit);
+  const logger = log === undefined ? logToNode() : logToOutput(log.logLevel, log.logFormat);
+  try {
+    // The bundler includes each file that matches, so no second list of servers is needed.
+    const { open } = (await import(`../${definition.folder}/open.ts`)) as { readonly open: Open };
+    const certificate = certificateFromNode();
+    const message = await setupMessage();
+    const setup = setupOf(name, message, message.hasCertificate ? await certificate : undefined, logger);
+    await runServer(definition, setup, async (context) => {
+      const server = await open(context, message.settings);
+      // From here on the server stops cleanly.
+      process.off("disconnect", exit);
+      return server;
+    });
+    process.exit();
+  } catch (thrown) {
+    const error = firstFailure(thrown);
+    if (!isUserFacingError(error)) logger.error("Unexpected error", { error });
+    process.send?.(failureOf(error), undefined, undefined, () => process.exit(1));
+  }
+}
+
+/** The servers of the node that listen now. */
+let listening: readonly string[] = [];
+
+function logToNode(): Logger {
+  const write = (line: string) => node.send({ kind: "log", line } satisfies MessageFromServer);
+  return createLogLines({ level: "info", format: "json", colors: false, write, now: () => new Date() });
+}
+
+function setupMessage(): Promise<SetupMessage> {
+  return new Promise((resolve, reject) => {
+    node.onMessage((message: SetupMessage | ListeningMessage | FailureMessage) => {
+      if (message.kind === "setup" || message.kind === "listening servers") listening = message.listening;
+      if (message.kind === "setup") resolve(message);
+      else if (message.kind === "failed") reject(new StartError(message.message));
+    });
+    node.send({ kind: "loaded" } satisfies MessageFromServer);
+  });
+}
+
+function setupOf(
+  name: string,
+  { address, isHttps, isPortOptional, own, users, voucher, routes, siblings }: SetupMessage,
+  certificate: ServerCertificate | undefined,
+  logger: Logger,
+): ServerSetup {
+  const world = withLocalRoutes(createRealWorld({ logger }), routes);
+  const connection = (): KafkaOptions => ({
+    world,
+    brokers: users?.brokers ?? "",
+    ...(users?.isEncrypted === true && certificate !== undefined ? { tls: certificate.clientTls } : {}),
+  });
+  // On this machine the certificate may be for another name.
+  const tls = () => certificate && { ...certificate.clientTls, checksHost: false };
+  return {
+    ...address,
+    ...{ world, voucher, isPortOptional },
+    hostsSetting: addressKeys({ name }).hosts,
+    own:
+      own === undefined
+        ? connection()
+        : { ...own.connection, world, ...(own.login && { sasl: saslOptionsOf(own.login) }) },
+    users: { connection, requiresLogin: users?.requiresLogin === true },
+    certificate: isHttps ? certificate : undefined,
+    node: { ...node, certificate, siblingToken: own?.siblingToken },
+    siblings: new Map(
+      Array.from(siblings, ([sibling, urls]) => [
+        sibling,
+        { ...urls, token: own?.siblingToken, tls, isListening: () => listening.includes(sibling) },
+      ]),
+    ),
+  };
+}
+
+function failureOf(error: unknown): FailureMessage {
+  return {
+    kind: "failed",
+    message: messageOf(error),
+    portError: error instanceof PortError ? error.code : undefined,
+    isOfCluster: isOfCluster(error),
+  };
+}
+
+function isOfCluster(error: unknown): boolean {
+  if (KafkaError.is(error) && (error.retriable || /^(TIMED_OUT|INVALID_REPLICATION_FACTOR)$/.test(error.code)))
+    return true;
+  return Error.isError(error) && isOfCluster(error.cause);
+}

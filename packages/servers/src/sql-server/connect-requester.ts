@@ -1,0 +1,53 @@
+/**
+ * How a SQL server reaches the Connect worker for statements about connectors: the one of its node, or by `--connect`, or by ksqlDB's
+ * `ksql.connect.url` in its file.
+ */
+import { ConnectService, serverUrl, WorkerResponseError } from "@samsa/commands/connect-service";
+import { readProperties } from "@samsa/commands/properties";
+import type { SendToConnect } from "@samsa/sql";
+import { allPermissions, type Permissions } from "../connect-server/permissions.ts";
+import { visibleTo } from "../connect-server/viewer-responses.ts";
+import { accessTo } from "../http-security/access-to.ts";
+import type { Credentials } from "../http-security/cluster-login.ts";
+import type { Sibling } from "../server-setup/setup.ts";
+import type { SqlServerOptions } from "./command.ts";
+
+interface ConnectUser {
+  readonly credentials: Credentials;
+  /** Connectors use the permissions of their worker, so the user needs some on the cluster, whatever the worker checks. */
+  readonly permissions: Permissions;
+}
+
+/** `user`: undefined if the SQL server requires no login. */
+export type ConnectRequesterFactory = (user?: ConnectUser) => SendToConnect;
+
+/** Returns undefined if there is no worker. Throws `StartError` if its address is invalid. */
+export function connectRequesterFactory(
+  { connect, commandConfig }: Pick<SqlServerOptions, "connect" | "commandConfig">,
+  sibling?: Sibling,
+): ConnectRequesterFactory | undefined {
+  const inFile = commandConfig === undefined ? undefined : readProperties(commandConfig);
+  // ksqlDB takes a list, and uses the first one.
+  const written = sibling?.url ?? connect ?? inFile?.get("ksql.connect.url")?.split(",")[0]?.trim();
+  if (written === undefined || written === "") return undefined;
+  const { address } = new ConnectService(written);
+  // The service has checked it.
+  const url = serverUrl(written) as URL;
+  return (user) => {
+    const { permissions } = user ?? { permissions: allPermissions };
+    return async (method, path, body) => {
+      await permissions(method === "GET" ? "DESCRIBE" : "ALTER");
+      const service = new ConnectService(address, accessTo(url, sibling?.tls())(user?.credentials));
+      try {
+        const response = await service.request(method, path, body);
+        // With a login in the URL the worker does not know the user.
+        return method === "GET" ? await visibleTo(permissions, response) : response;
+      } catch (error) {
+        if (!(error instanceof WorkerResponseError) || error.status !== 401) throw error;
+        throw new Error(
+          `The Connect worker at ${address} requires a login. ksql.connect.url can have one: http://NAME:PASSWORD@HOST`,
+        );
+      }
+    };
+  };
+}

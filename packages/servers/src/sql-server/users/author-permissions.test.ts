@@ -1,0 +1,138 @@
+/**
+ * Two users with different permissions at one SQL service: what each of them sees and may do, and whose queries stop.
+ */
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
+import { Registry } from "@samsa/registry";
+import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
+import { openService, type Session, type SqlService } from "@samsa/sql";
+import { startNode } from "samsa";
+import { createAuthenticator } from "../../registry-server/login.ts";
+import { createRegistryServer } from "../../registry-server/server.ts";
+import { readRules } from "./read-rules.ts";
+
+const users = { server: "1", anna: "2", ben: "3", cleo: "4" };
+const node = await startNode({
+  users,
+  topics: { orders: 1, secrets: 1, drafts: 1, salaries: 1 },
+  properties: {
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users": "User:samsa-node;User:server",
+    "group.streams.heartbeat.interval.ms": "100",
+    "group.streams.min.heartbeat.interval.ms": "100",
+  },
+});
+const directory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
+const registry = await openTestRegistry(new FakeSchemasTopic());
+const registryServer = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
+const url = await registryServer.listen({ host: "127.0.0.1", port: 0 });
+const service = await openService({
+  registry: { url },
+  ...node.clientOptions,
+  stateDirectory: directory,
+  logger: silentLogger,
+  readRules,
+});
+const admin = new Kafka(node.clientOptions);
+const clients: Kafka[] = [admin];
+after(async () => {
+  await service[Symbol.asyncDispose]();
+  for (const client of clients) await client.close();
+  await registryServer.close();
+  await registry[Symbol.asyncDispose]();
+  await node.stop();
+  await rm(directory, { recursive: true, force: true });
+});
+
+function authenticate(name: keyof typeof users): SqlService {
+  const sasl = { mechanism: "PLAIN", username: name, password: users[name] } as const;
+  const kafka = new Kafka({ ...node.clientOptions, allowAutoTopicCreation: false, logger: silentLogger, sasl });
+  clients.push(kafka);
+  return service.as({ principal: `User:${name}`, kafka }, () => assert.fail("there is one server"));
+}
+
+const session: Session = { properties: new Map([["auto.offset.reset", "earliest"]]), variables: new Map() };
+
+async function allow(principal: string, operation: "READ" | "WRITE" | "ALL", resourceName: string): Promise<void> {
+  const rule = { principal, operation, resourceName, resourceType: "TOPIC" } as const;
+  for (const { error } of await admin.admin().acls.create([rule])) assert.equal(error, undefined);
+}
+
+async function queriesOf(user: SqlService): Promise<Map<string, string | undefined>> {
+  const [entity] = await user.execute("SHOW QUERIES;", session);
+  assert(entity?.["@type"] === "queries");
+  return new Map(entity.queries.map(({ sinkKafkaTopics: [topic = ""], state, reason }) => [topic, reason ?? state]));
+}
+
+async function untilState(user: SqlService, topic: string, requested: RegExp): Promise<void> {
+  while (!requested.test((await queriesOf(user)).get(topic) ?? "")) await new Promise((next) => setTimeout(next, 20));
+}
+
+test("ACLs control what users see and do, and a query stops only when its author loses permissions", async () => {
+  const [anna, ben, server] = [authenticate("anna"), authenticate("ben"), authenticate("server")];
+  const over = (name: string) =>
+    `CREATE STREAM ${name} (id VARCHAR KEY, cents INT) WITH (KAFKA_TOPIC='${name}', VALUE_FORMAT='JSON');`;
+  await assert.rejects(
+    anna.execute(over("orders"), session),
+    /User:anna has no permission to DESCRIBE and CREATE the topic/,
+  );
+  await server.execute(over("orders") + over("secrets"), session);
+  await allow("User:anna", "ALL", "orders");
+  await allow("User:ben", "READ", "orders");
+  for (const name of ["anna", "ben"]) await allow(`User:${name}`, "ALL", `by-${name}`);
+
+  const [streams] = await ben.execute("SHOW STREAMS;", session);
+  assert.deepEqual(streams?.["@type"] === "streams" && streams.streams?.map(({ name }) => name), ["ORDERS"]);
+  await anna.execute("INSERT INTO orders (id, cents) VALUES ('a', 1);", session);
+  await assert.rejects(
+    ben.execute("INSERT INTO orders (id, cents) VALUES ('a', 1);", session),
+    /User:ben has no permission to WRITE/,
+  );
+  await assert.rejects(ben.execute("DROP STREAM orders;", session), /User:ben has no permission to WRITE the topic/);
+  const { signal } = new AbortController();
+  await assert.rejects(ben.query("SELECT * FROM secrets;", session, { signal }), /table SECRETS does not exist/);
+  await assert.rejects(ben.query("PRINT secrets;", session, { signal }), /Topic secrets does not exist/);
+
+  const query = (name: string) =>
+    `CREATE TABLE ${name} WITH (KAFKA_TOPIC='by-${name}', PARTITIONS=1) AS SELECT id, SUM(cents) AS cents FROM orders GROUP BY id;`;
+  await anna.execute(query("anna"), session);
+  await ben.execute(query("ben"), session);
+  await assert.rejects(ben.execute("DROP TABLE anna;", session), /table ANNA does not exist/);
+  await untilState(anna, "by-anna", /RUNNING/);
+  await untilState(ben, "by-ben", /RUNNING/);
+
+  await admin.admin().acls.delete([{ principal: "User:ben", resourceName: "orders" }]);
+  await untilState(ben, "by-ben", /^User:ben has no permission to READ the topic orders\.$/);
+  assert.equal((await queriesOf(anna)).get("by-anna"), "RUNNING");
+  await allow("User:ben", "READ", "orders");
+  await untilState(ben, "by-ben", /RUNNING/);
+  await ben.execute("DROP TABLE ben DELETE TOPIC;", session);
+  assert.deepEqual([...(await queriesOf(server)).keys()], ["by-anna"]);
+});
+
+test("a schema id in a statement or a record needs the permission for a subject of that schema", async () => {
+  const cleo = authenticate("cleo");
+  const schema = { type: "record", name: "Salary", fields: [{ name: "bonus", type: "int" }] };
+  const value = await new Registry({ url }).avro("salaries-value", schema);
+  await admin.producer({ value }).send("drafts", { value: { bonus: 1 } });
+  await allow("User:cleo", "ALL", "drafts");
+  const create = (more: string) => cleo.execute(`CREATE STREAM drafts WITH (KAFKA_TOPIC='drafts'${more});`, session);
+  const byId = ", VALUE_FORMAT='AVRO', VALUE_SCHEMA_ID=1";
+  const refusal = /no schema with the id 1 that User:cleo may read/;
+  await assert.rejects(create(byId), refusal);
+  await assert.rejects(
+    cleo.execute(`CREATE STREAM c WITH (PARTITIONS=1${byId}) AS SELECT * FROM s;`, session),
+    refusal,
+  );
+  await assert.rejects(create(""), /needs columns/);
+  await allow("User:cleo", "READ", "salaries");
+  for (;;) {
+    const [created] = await create(byId).catch((error: Error) => [assert.match(error.message, refusal)]);
+    if (created !== undefined) return assert.match(created.statementText, /bonus/);
+  }
+});

@@ -1,0 +1,47 @@
+/** Authenticates users with HTTP Basic, as ksqlDB's clients do, against the cluster's own users. */
+
+import type { Engine, SqlService } from "@samsa/sql";
+import type { FastifyRequest } from "fastify";
+import { permissionsOf } from "../../connect-server/permissions.ts";
+import { authenticateRequest, type RequestSession } from "../../http-security/authenticate-request.ts";
+import type { User } from "../../http-security/user.ts";
+import type { UserSessions } from "../../http-security/user-sessions.ts";
+import type { ConnectRequesterFactory } from "../connect-requester.ts";
+import { createSqlRequester, type SqlRequestOptions } from "../sql-requester.ts";
+
+export interface SqlSession extends Disposable {
+  /** Runs statements as this user. */
+  readonly engine: Engine;
+}
+
+/** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
+export type Authenticator = (request: FastifyRequest) => Promise<SqlSession>;
+
+export interface UpstreamOptions {
+  readonly tls: SqlRequestOptions["tls"];
+  readonly askConnectFor?: ConnectRequesterFactory | undefined;
+}
+
+export function createAuthenticator(
+  service: SqlService,
+  sessions: UserSessions,
+  { tls, askConnectFor }: UpstreamOptions,
+): Authenticator {
+  const engines = new WeakMap<User, SqlService>();
+  const engineOf = ({ user, credentials, forwardedFor }: RequestSession, authorization: string): SqlService => {
+    const known = engines.get(user);
+    if (known !== undefined) return known;
+    const { name, kafka, ended } = user;
+    const askConnect = askConnectFor?.({ credentials, permissions: permissionsOf(name, kafka) });
+    const askServer = createSqlRequester({ authorization, forwardedFor, tls });
+    const engine = service.as({ principal: `User:${name}`, kafka }, askServer, askConnect);
+    ended.addEventListener("abort", () => void engine[Symbol.asyncDispose]());
+    engines.set(user, engine);
+    return engine;
+  };
+  return async (request) => {
+    const session = await authenticateRequest(sessions, request);
+    const engine = engineOf(session, request.headers.authorization ?? "");
+    return { engine, [Symbol.dispose]: () => session[Symbol.dispose]() };
+  };
+}

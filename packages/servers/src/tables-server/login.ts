@@ -1,0 +1,73 @@
+/** Who may read a table: users of the cluster with READ on its topic. */
+
+import type { Kafka } from "@samsa/client";
+import type { World } from "@samsa/env";
+import type { CatalogPermissions } from "@samsa/lake";
+import type { FastifyRequest } from "fastify";
+import { authenticateRequest } from "../http-security/authenticate-request.ts";
+import { HttpError } from "../http-security/http-error.ts";
+import type { UserSessions } from "../http-security/user-sessions.ts";
+import { credentialsInForm, Tokens } from "./tokens.ts";
+
+interface TablesSession extends Disposable {
+  readonly permissions: CatalogPermissions;
+}
+
+export interface Authenticator {
+  /** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
+  enter(request: FastifyRequest): Promise<TablesSession>;
+  /** Returns a token for the name and the password in the form, or in the request's header. Rejects like `enter`. */
+  issueToken(request: FastifyRequest, form: string): Promise<object>;
+}
+
+const allPermissions: CatalogPermissions = {
+  readable: async (topics) => new Set(topics),
+  require: async () => {},
+};
+
+/** No login is required, and everybody has all permissions. */
+export function allowAnonymous(world: Pick<World, "clock" | "random">): Authenticator {
+  const tokens = new Tokens(world);
+  return {
+    enter: async () => ({ permissions: allPermissions, [Symbol.dispose]: () => {} }),
+    // Some clients always want one.
+    issueToken: async () => tokens.issue({ name: "", password: "" }),
+  };
+}
+
+export function createAuthenticator(sessions: UserSessions, world: Pick<World, "clock" | "random">): Authenticator {
+  const tokens = new Tokens(world);
+  return {
+    async enter(request) {
+      const session = await authenticateRequest(
+        sessions,
+        request,
+        tokens.credentialsOf(request.headers.authorization ?? ""),
+      );
+      return {
+        permissions: permissionsOf(session.user.name, session.user.kafka),
+        [Symbol.dispose]: () => session[Symbol.dispose](),
+      };
+    },
+    async issueToken(request, form) {
+      using session = await authenticateRequest(sessions, request, credentialsInForm(form));
+      return tokens.issue(session.credentials);
+    },
+  };
+}
+
+function permissionsOf(user: string, kafka: Kafka): CatalogPermissions {
+  const { acls } = kafka.admin();
+  return {
+    async readable(topics) {
+      const results = topics.length === 0 ? [] : await acls.authorizedOperations(topics);
+      return new Set(results.filter(({ operations }) => operations?.has("READ")).map(({ name }) => name));
+    },
+    async require(permission, topic) {
+      const [found] = topic === undefined ? [] : await acls.authorizedOperations([topic]);
+      if (found?.operations?.has(permission) === true) return;
+      const which = topic === undefined ? "the topic of this table" : `the topic ${topic}`;
+      throw new HttpError(403, `User:${user} has no permission to ${permission} ${which}.`);
+    },
+  };
+}

@@ -1,0 +1,46 @@
+/**
+ * Adds the address of a page to its first request, with the proof of a node. The brokers then apply ACLs for single
+ * hosts to the page, and the audit log has its address.
+ *
+ * Clients begin with ApiVersions. Any other beginning is refused, because the page would have the gateway's address.
+ */
+import { versionsMessage } from "@samsa/client/connections";
+import { decodeRequestHeader, encodeRequestFrame, ProtocolError, Reader } from "@samsa/protocol";
+
+const bytesMax = 1024;
+const lengthBytes = 4;
+
+export class ClientAddressInjector {
+  readonly #forwardedFor: string;
+  #received = Buffer.alloc(0);
+
+  /** `forwardedFor`: the address with its proof. */
+  constructor(forwardedFor: string) {
+    this.#forwardedFor = forwardedFor;
+  }
+
+  /** Returns what the broker gets instead, or undefined until the request is complete. Throws ProtocolError. */
+  take(parts: readonly Buffer[]): readonly Buffer[] | undefined {
+    this.#received = Buffer.concat([this.#received, ...parts]);
+    if (this.#received.length < lengthBytes) return undefined;
+    const end = lengthBytes + this.#received.readInt32BE(0);
+    if (end <= lengthBytes || end > bytesMax) throw notVersions();
+    if (this.#received.length < end) return undefined;
+    const frame = this.#received.subarray(lengthBytes, end);
+    const { apiKey, apiVersion, correlationId, clientId, bodyStart } = decodeRequestHeader(frame);
+    const { flexibleFrom, highestVersion } = versionsMessage;
+    if (apiKey !== versionsMessage.apiKey || apiVersion < flexibleFrom || apiVersion > highestVersion)
+      throw notVersions();
+    const message = versionsMessage.decode(new Reader(frame, bodyStart), apiVersion);
+    const introduced = { ...message, forwardedFor: this.#forwardedFor };
+    return [
+      ...encodeRequestFrame(versionsMessage, apiVersion, correlationId, clientId, introduced),
+      this.#received.subarray(end),
+    ];
+  }
+}
+
+function notVersions(): ProtocolError {
+  const { flexibleFrom, highestVersion } = versionsMessage;
+  return new ProtocolError("", `the first request is not ApiVersions in versions ${flexibleFrom} to ${highestVersion}`);
+}

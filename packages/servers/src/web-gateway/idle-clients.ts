@@ -1,0 +1,51 @@
+/** Disconnects pages that have vanished, such as those of a computer that sleeps: their connections end without a word. */
+import type { Socket } from "node:net";
+import type { Clock, Timer } from "@samsa/env";
+import type { WebSocket } from "ws";
+
+interface Seen {
+  readonly socket: Socket;
+  bytesRead: number;
+  isPinged: boolean;
+}
+
+export class IdleClients {
+  readonly #clock: Clock;
+  readonly #silentMsMax: number;
+  readonly #clients = new Map<WebSocket, Seen>();
+  #timer: Timer | undefined;
+
+  constructor(clock: Clock, silentMsMax: number) {
+    this.#clock = clock;
+    this.#silentMsMax = silentMsMax;
+  }
+
+  /** Until the page is disconnected. */
+  watch(client: WebSocket, socket: Socket): void {
+    this.#clients.set(client, { socket, bytesRead: 0, isPinged: false });
+    client.once("close", () => this.#clients.delete(client));
+    this.#timer ??= this.#clock.setTimer(this.#silentMsMax, () => this.#look(), { background: true });
+  }
+
+  get all(): Iterable<WebSocket> {
+    return this.#clients.keys();
+  }
+
+  #look(): void {
+    this.#timer = undefined;
+    for (const [socket, seen] of this.#clients) {
+      const { bytesRead } = seen.socket;
+      if (bytesRead !== seen.bytesRead) {
+        seen.bytesRead = bytesRead;
+        seen.isPinged = false;
+      } else if (seen.isPinged) {
+        socket.terminate();
+      } else {
+        seen.isPinged = true;
+        socket.ping();
+      }
+    }
+    if (this.#clients.size > 0)
+      this.#timer = this.#clock.setTimer(this.#silentMsMax, () => this.#look(), { background: true });
+  }
+}

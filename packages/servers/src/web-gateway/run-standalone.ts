@@ -1,0 +1,94 @@
+/** Runs the gateway of `samsa gateway`, which finds the brokers of any cluster with a client of its own. */
+import { Kafka } from "@samsa/client";
+import { StartError } from "@samsa/commands/calling";
+import { clientOptionsOf } from "@samsa/commands/connection";
+import { createRealWorld } from "@samsa/env";
+import { readOrigins } from "../http-security/allowed-origins.ts";
+import { certificateOfFile } from "../http-security/certificate-of-file.ts";
+import { isLoopback } from "../http-security/open-listener.ts";
+import { logToOutput } from "../process/log-lines.ts";
+import { runServer } from "../server-setup/run-server.ts";
+import type { ServerSetup } from "../server-setup/setup.ts";
+import { createMonitoringServer } from "../watching/watch-requests.ts";
+import type { GatewayCommandOptions } from "./command.ts";
+import { checkAccess, type WebSettings, webServer } from "./definition.ts";
+import { gatewayMetrics, processMetrics } from "./gateway-metrics.ts";
+import { openGateway } from "./open.ts";
+import type { WebGateway } from "./web-gateway.ts";
+
+const findMsMax = 5000;
+const remedy =
+  "--https-config FILE has a certificate, --behind-proxy is for a proxy that does TLS, --host 127.0.0.1 restricts the gateway to this machine";
+
+/** Resolves when the gateway has stopped. Rejects if the cluster cannot be reached. */
+export async function runStandalone(options: GatewayCommandOptions): Promise<void> {
+  const { host, port, commandConfig, httpsConfig, bootstrapServer: brokers } = options;
+  const settings: WebSettings = {
+    origins: readOrigins(options.origins ?? []),
+    isBehindProxy: options.behindProxy === true,
+    connectionsMax: options.maxConnections,
+    messageBytesMax: options.maxMessageBytes,
+  };
+  process.title = webServer.processTitle;
+  const logger = logToOutput(options.logLevel, options.logFormat);
+  const world = createRealWorld({ logger });
+  const own = { ...(commandConfig === undefined ? {} : await clientOptionsOf(commandConfig)), brokers };
+  const requiresLogin = own.sasl !== undefined;
+  const tls = own.tls === true ? {} : own.tls || undefined;
+  // With SASL, brokers know users by their logins, whatever certificate the connection has.
+  if (!requiresLogin && tls?.cert !== undefined)
+    throw new StartError(
+      `${commandConfig} has a certificate as its login, and every web page would have the permissions of its user. Pages need a listener with SASL.`,
+    );
+  await using kafka = new Kafka({ clientId: "samsa-gateway", allowAutoTopicCreation: false, logger, ...own });
+  await kafka.connect();
+  const certificate = httpsConfig === undefined ? undefined : await certificateOfFile(httpsConfig, world);
+  checkAccess(settings, { host, isHttps: certificate !== undefined, requiresLogin, remedy });
+  if (!requiresLogin && !isLoopback(host))
+    logger.warn("Other machines can use the cluster through the gateway, because it requires no login");
+  const findBrokers = async () => {
+    const { brokers: found } = await kafka.admin().cluster.describe({ timeoutMs: findMsMax });
+    return new Map(found.map(({ id, ...address }) => [id, address]));
+  };
+  const setup: ServerSetup = {
+    ...{ world, host, port, own, certificate, hosts: [], hostsSetting: "", siblings: new Map() },
+    users: { connection: () => ({ brokers }), requiresLogin },
+  };
+  await runServer(webServer, setup, async (context) => {
+    const server = openGateway(context, settings, { findBrokers, tls: tls && (() => tls) });
+    const closeMetrics = await serveMetrics(options.metrics, server.gateway);
+    return {
+      ...server,
+      close() {
+        closeMetrics();
+        return server.close();
+      },
+    };
+  });
+}
+
+/** Returns a function that closes the port. */
+async function serveMetrics(address: string | undefined, gateway: WebGateway): Promise<() => void> {
+  if (address === undefined) return () => {};
+  const url = URL.parse(`http://${/^\d+$/.test(address) ? `127.0.0.1:${address}` : address}`);
+  if (url === null || url.port === "")
+    throw new StartError(`--metrics ${address} is neither a port nor an address such as 0.0.0.0:9404.`);
+  const server = createMonitoringServer({
+    node: {
+      async *metrics(metrics) {
+        yield processMetrics(metrics) + gatewayMetrics(gateway.stats);
+      },
+      clientMetrics: () => undefined,
+      reasonsAgainstReadiness: () => [],
+    },
+    access: { token: undefined, isSecured: false, names: isLoopback(url.hostname) ? [] : undefined },
+  });
+  await new Promise<void>((resolve, reject) => {
+    server.on("error", reject);
+    server.listen({ host: url.hostname.replace(/^\[|\]$/g, ""), port: Number(url.port) }, resolve);
+  });
+  return () => {
+    server.close();
+    server.closeAllConnections();
+  };
+}
