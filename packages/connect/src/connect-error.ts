@@ -1,4 +1,4 @@
-/** An error whose message is an answer for users, with its HTTP status. */
+/** An error whose message is a response for users, with its HTTP status. */
 export class ConnectError extends Error {
   override readonly name = "ConnectError";
   readonly statusCode: number;

@@ -1,4 +1,4 @@
-/** The servers beside a node: this is the only list. A server comes after those that it uses. */
+/** The servers of a node: this is the only list. A server comes after those that it uses. */
 import { connectServer } from "./connect-server/definition.ts";
 import { consoleServer } from "./console/definition.ts";
 import type { ServerDefinition } from "./definition/define-server.ts";

@@ -1,4 +1,4 @@
-/** A connector's whole configuration: from texts to what its tasks need, with all mistakes at once. */
+/** A connector's whole configuration: from texts to what its tasks need, with all errors at once. */
 import type { World } from "@samsa/env";
 import { ConnectError, reasonOf } from "../connect-error.ts";
 import type {
@@ -42,7 +42,7 @@ export interface ConnectorConfiguration {
   readonly plugin: ConnectorPlugin;
   readonly connector: SourceConnector | SinkConnector;
   readonly written: StringMap;
-  /** Only valid, as everything below, if there are no mistakes. */
+  /** Only valid, as everything below, if there are no errors. */
   readonly framework: FrameworkSettings;
   /** The connector's own settings. */
   readonly own: Settings<SettingDefinitions>;
@@ -236,7 +236,7 @@ function wrongNames(setting: string, topic: unknown): SettingError[] {
   return [{ setting, message }];
 }
 
-/** Settings that nobody reads: each is a mistake, unless the connector takes it from the one that it replaces. */
+/** Settings that nobody reads: each is an error, unless the connector takes it from the one that it replaces. */
 function otherSettings(written: StringMap, definitions: SettingDefinitions, rules: readonly SettingRules[]) {
   const ignored = rules.flatMap((each) => each.ignored ?? []);
   const refused = rules.flatMap((each) => Object.entries(each.refused ?? {}));

@@ -1,4 +1,4 @@
-/** Texts into the values that a definition declares. All mistakes are reported at once. */
+/** Texts into the values that a definition declares. All errors are reported at once. */
 import type { SettingDefinition, SettingDefinitions, SettingError, Settings, SettingType } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { didYouMean } from "./nearest-name.ts";
@@ -10,7 +10,7 @@ export interface RawSettings {
 }
 
 export interface ParsedSettings<Definitions extends SettingDefinitions> {
-  /** Only valid if there are no mistakes. */
+  /** Only valid if there are no errors. */
   readonly values: Settings<Definitions>;
   readonly errors: readonly SettingError[];
 }

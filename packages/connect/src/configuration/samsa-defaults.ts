@@ -1,5 +1,5 @@
 /**
- * The defaults of connectors that are created by their own name, such as `postgresql`: values that databases and people
+ * The defaults of connectors that are created by their own name, such as `postgresql`: values that databases and users
  * read as they are. The Java class, such as Debezium's, keeps the defaults that it has in Kafka Connect, which need a
  * schema to be read. So a configuration means the same to everybody who creates a connector with it.
  */

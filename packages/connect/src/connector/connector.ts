@@ -11,7 +11,7 @@ interface Described<Definitions extends SettingDefinitions> {
   readonly version?: string;
   readonly doc?: string;
   /**
-   * Finds mistakes that need a look at the other system, such as missing privileges. Returns all of them, each with its
+   * Finds errors that need a look at the other system, such as missing privileges. Returns all of them, each with its
    * cure. Called when the configuration is valid otherwise.
    */
   check?(context: ConnectorContext<Definitions>): readonly SettingError[] | Promise<readonly SettingError[]>;
@@ -30,7 +30,7 @@ export interface SourceDefinition<Definitions extends SettingDefinitions> extend
     tasksMax: number,
   ): readonly TaskSettings[] | Promise<readonly TaskSettings[]>;
   /**
-   * Yields records with the offset after them. The worker asks for more when it has room. If the generator ends, the
+   * Yields records with the offset after them. The worker requests more when it has room. If the generator ends, the
    * connector has read everything and rests until it is restarted.
    */
   read(context: SourceContext<Definitions>): AsyncIterable<SourceBatch>;

@@ -1,6 +1,6 @@
 /** The sizes of values, for limits in bytes. */
 
-/** What a number, a field or an item takes beside its content. */
+/** What a number, a field or an item takes besides its content. */
 const slotBytes = 16;
 /** Ends the walk through a value that contains itself. */
 const depthMax = 64;

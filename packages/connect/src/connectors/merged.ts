@@ -1,7 +1,7 @@
 /**
  * Takes items from several sources as they come.
  *
- * Invariants: a source is asked for its next item only when its last one was taken; the first failure ends all.
+ * Invariants: a source is queried for its next item only when its last one was taken; the first failure ends all.
  */
 export class MergedSources<Item> {
   readonly #offered: { readonly item: Item; readonly taken: () => void }[] = [];

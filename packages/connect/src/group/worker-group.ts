@@ -173,7 +173,7 @@ export class WorkerGroup {
   }
 
   /**
-   * Resolves when the group confirms that this worker is a member. `afterMs`: by an answer to a request that was sent
+   * Resolves when the group confirms that this worker is a member. `afterMs`: by a response to a request that was sent
    * after this monotonic time; by default the last one counts until the session would have ended.
    */
   async confirmed(signal: AbortSignal, afterMs?: number): Promise<void> {

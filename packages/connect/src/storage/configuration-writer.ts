@@ -18,7 +18,7 @@ export interface ConfigurationWriterOptions {
 
 export type Write = (records: readonly RecordToStore[]) => Promise<void>;
 
-/** Clients wait for the answer. */
+/** Clients wait for the response. */
 const storingMsMax = 20_000;
 /** Several records are stored in one batch, which a topic limits to 1 MB by default. */
 const batchBytesMax = 500_000;

@@ -26,7 +26,7 @@ export interface StorageOptions {
   readonly requireLeader: () => Promise<void>;
 }
 
-/** Clients wait for the answer. */
+/** Clients wait for the response. */
 const storingMsMax = 20_000;
 
 export class Storage {

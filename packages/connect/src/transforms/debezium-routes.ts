@@ -10,7 +10,7 @@ export const byLogicalTable = transformPlugin({
   names: ["route", "io.debezium.transforms.ByLogicalTableRouter"],
   doc: "Routes the changes of several tables to one topic.",
   config: {
-    "topic.regex": { type: "string", importance: "low", doc: "Matches the whole topic.", check: patternError },
+    "topic.regex": { type: "string", importance: "low", doc: "A regular expression for the whole topic name.", check: patternError },
     "topic.replacement": { type: "string", importance: "low", doc: "The new topic; $1 is the first group." },
     "key.enforce.uniqueness": {
       type: "boolean",
@@ -28,10 +28,10 @@ export const byLogicalTable = transformPlugin({
       type: "string",
       optional: true,
       importance: "low",
-      doc: "Shortens its value.",
+      doc: "A regular expression for the value of the added key field.",
       check: patternError,
     },
-    "key.field.replacement": { type: "string", default: "", importance: "low", doc: "The shorter value." },
+    "key.field.replacement": { type: "string", default: "", importance: "low", doc: "The replacement for that value." },
   },
   create(config) {
     const topics = patternOf(config["topic.regex"]);
@@ -76,10 +76,10 @@ export const outbox = transformPlugin({
   names: ["outbox", "io.debezium.transforms.outbox.EventRouter"],
   doc: "Turns the rows of an outbox table into events, with a topic for each aggregate type.",
   config: {
-    "table.field.event.id": { type: "string", default: "id", importance: "low", doc: "Becomes the header id." },
-    "table.field.event.key": { type: "string", default: "aggregateid", importance: "low", doc: "Becomes the key." },
-    "table.field.event.payload": { type: "string", default: "payload", importance: "low", doc: "Becomes the value." },
-    "table.field.event.timestamp": { type: "string", default: "", importance: "low", doc: "Becomes the timestamp." },
+    "table.field.event.id": { type: "string", default: "id", importance: "low", doc: "The column for the header id." },
+    "table.field.event.key": { type: "string", default: "aggregateid", importance: "low", doc: "The column for the record key." },
+    "table.field.event.payload": { type: "string", default: "payload", importance: "low", doc: "The column for the record value." },
+    "table.field.event.timestamp": { type: "string", default: "", importance: "low", doc: "The column for the record timestamp." },
     "table.fields.additional.placement": {
       type: "list",
       default: [],
@@ -100,12 +100,12 @@ export const outbox = transformPlugin({
       importance: "low",
       doc: "fatal: the task stops when a row is updated; otherwise updates are skipped.",
     },
-    "route.by.field": { type: "string", default: "aggregatetype", importance: "low", doc: "Decides the topic." },
+    "route.by.field": { type: "string", default: "aggregatetype", importance: "low", doc: "The column that selects the topic." },
     "route.topic.regex": {
       type: "string",
       default: "(?<routedByValue>.*)",
       importance: "low",
-      doc: "Matches its value.",
+      doc: "A regular expression for the value of that column.",
       check: patternError,
     },
     "route.topic.replacement": {

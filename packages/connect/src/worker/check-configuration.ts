@@ -10,7 +10,7 @@ import type { ConnectorSetup } from "./connector-setup.ts";
 /** How long a connector may check its settings at the other system. */
 const checkMsMax = 10_000;
 
-/** Returns all mistakes, also those that only the other system can tell. */
+/** Returns all errors, also those that only the other system can tell. */
 export async function validateConfiguration(
   setup: ConnectorSetup,
   name: string,

@@ -4,7 +4,7 @@ import { waitAtMost } from "../tasks/task-context.ts";
 import { ConnectorRunner } from "./connector-runner.ts";
 import { type ConnectorSetup, transactionalIdOf } from "./connector-setup.ts";
 
-/** Clients wait for the answer. */
+/** Clients wait for the response. */
 const endedMsMax = 20_000;
 const writtenMsMax = 2000;
 

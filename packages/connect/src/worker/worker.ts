@@ -45,7 +45,7 @@ export interface WorkerOptions {
   readonly registry?: StringMap | undefined;
   readonly groupId: string;
   readonly topics: StorageTopics;
-  /** After this time without an answer, a worker's tasks move to others; 10 seconds by default. */
+  /** After this time without a response, a worker's tasks move to others; 10 seconds by default. */
   readonly sessionTimeoutMs?: number | undefined;
   readonly access: MachineAccess;
 }
@@ -136,7 +136,7 @@ export class Worker {
   }
 
   /**
-   * Returns true if there was none of this name. Rejects with ConnectError that has all mistakes, and as all changes with
+   * Returns true if there was none of this name. Rejects with ConnectError that has all errors, and as all changes with
    * OtherWorker if another worker is the leader.
    */
   async configure(
@@ -161,7 +161,7 @@ export class Worker {
       await write([...state, connectorRecord(name, complete)]);
       return isNew;
     });
-    // Whoever asks for the state next should not get that of the former tasks.
+    // A client that requests the state next should not get that of the former tasks.
     await this.#leading.written(name);
     return isCreated;
   }

@@ -1,10 +1,10 @@
-/** A request to the worker, and how endpoints answer it. */
+/** A request to the worker, and how endpoints return it. */
 import { asJsonObject, ConnectError, type JsonObject, reasonOf, type Worker } from "@samsa/connect";
 import type { FastifyRequest } from "fastify";
 
 export interface RestResponse {
   readonly status: number;
-  /** Null for an answer without a body. */
+  /** Null for a response without a body. */
   readonly body: unknown;
   /** The path of what was created. */
   readonly location?: string;
@@ -17,7 +17,7 @@ export function ok(body: unknown): RestResponse {
 export const noContent: RestResponse = { status: 204, body: null };
 export const accepted: RestResponse = { status: 202, body: null };
 
-/** Asks all other workers. Returns the answers of those that answer soon. */
+/** Queries all other workers. Returns the responses of those that respond soon. */
 export type QueryOtherWorkers = <Found>(path: string) => Promise<readonly Found[]>;
 
 export class ConnectCall {
@@ -65,7 +65,7 @@ export function parsedBody(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    // Kafka Connect answers with this status, too.
+    // Kafka Connect responds with this status, too.
     throw new ConnectError(500, `The body is not JSON: ${reasonOf(error)}`);
   }
 }

@@ -1,4 +1,4 @@
-/** The Connect worker beside a node, and what its connectors may use on the machine. */
+/** The Connect worker of a node, and what its connectors may use on the machine. */
 import { listOf } from "@samsa/commands/properties";
 import { defineServer, missingIfTopic } from "../definition/define-server.ts";
 import { passwordAccess } from "../definition/password-access.ts";

@@ -1,4 +1,4 @@
-/** Requests to the other workers of the group, with the credentials of the user who has asked this one. */
+/** Requests to the other workers of the group, with the credentials of the user who has queried this one. */
 import { ConnectError, type WorkerAddress } from "@samsa/connect";
 import type { TlsOptions } from "@samsa/env";
 import {
@@ -41,7 +41,7 @@ export class OtherWorkers {
     }
   }
 
-  /** Returns the answers of those workers that answer soon. */
+  /** Returns the responses of those workers that respond soon. */
   async look<Answer>(
     path: string,
     workers: readonly WorkerAddress[],

@@ -137,7 +137,7 @@ test("requests recorded from Kafka Connect get the same status codes, fields and
         assert.partialDeepStrictEqual(shapeOf(call, response), expected, what);
         break;
       } catch (error) {
-        // States and offsets follow a change; everything else is answered at once.
+        // States and offsets follow a change; everything else gets its response at once.
         if (call.method !== "GET" || clock.monotonicMs() > endMs) throw error;
         await sleep(clock, 20);
       }

@@ -1,5 +1,5 @@
 /**
- * Two workers of a cluster whose users log in: each answers all requests, the cluster's permissions decide at both, and
+ * Two workers of a cluster whose users log in: each serves all requests, the cluster's permissions decide at both, and
  * when one stops, the other one has all tasks.
  */
 import assert from "node:assert/strict";

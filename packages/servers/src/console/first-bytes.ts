@@ -1,6 +1,6 @@
 /**
- * Routes connections to the console's port by their first bytes: the node itself answers requests for metrics and
- * health, and the console's process answers all others.
+ * Routes connections to the console's port by their first bytes: the node itself serves requests for metrics and
+ * health, and the console's process serves all others.
  *
  * A connection can be handed to another process only if nothing more of it is read here. So its stream has no
  * read-ahead, and it is paused after each read.
@@ -50,7 +50,7 @@ export function redirectToHttps(connection: Socket, head: Buffer): void {
   );
 }
 
-/** Answers requests for metrics and health; the code for that is loaded with the first connection. */
+/** Serves requests for metrics and health; the code for that is loaded with the first connection. */
 export function monitoringHandler(options: MonitoringOptions): (connection: Socket, head: Buffer) => void {
   let server: Promise<import("node:http").Server> | undefined;
   return (connection, head) => {

@@ -13,7 +13,7 @@ import type { ConsoleConnectOptions } from "./connect-worker.ts";
 import type { ConsoleRegistryOptions } from "./schema-reader.ts";
 import type { ConsoleTablesOptions } from "./tables-catalog.ts";
 
-/** How long one unresponsive broker may delay the answers of the others. */
+/** How long one unresponsive broker may delay the responses of the others. */
 const brokerTimeoutMs = 2000;
 
 export interface ConsoleHttpServerOptions {
@@ -51,7 +51,7 @@ export async function createConsoleHttpServer(
     ...{ ...schemas, ...workers, ...catalogs },
   };
   const createServer =
-    certificate && ((response: Parameters<typeof httpsServer>[1]) => httpsServer(certificate, response));
+    certificate && ((handler: Parameters<typeof httpsServer>[1]) => httpsServer(certificate, handler));
   const page = { pagesDirectory, allowedHosts, createServer };
   if (typeof login === "function") {
     const sessions = new UserSessions({ clock, logIn: login });

@@ -1,4 +1,4 @@
-/** The console asks the catalog for the table of a topic, and respects the permissions of its users. */
+/** The console queries the catalog for the table of a topic, and respects the permissions of its users. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -51,7 +51,7 @@ test("users see the tables whose topics they may read, with any write error", as
   open.defer(() => catalog.close());
   const url = await catalog.listen({ host: "127.0.0.1", port: 0 });
 
-  /** Returns a function that asks for the table of a topic. */
+  /** Returns a function that requests the table of a topic. */
   async function loggedIn(name: keyof typeof users, catalogUrl = url) {
     const page = await createConsoleHttpServer({
       ...{

@@ -1,5 +1,5 @@
 /**
- * The definition of a server beside a node. Its settings, flags, warnings, supervision and status follow from it. Each
+ * The definition of a server of a node. Its settings, flags, warnings, supervision and status follow from it. Each
  * start of a node loads all definitions, so they import nothing heavy: the server itself is in `open.ts` of its folder.
  */
 import type { Socket } from "node:net";

@@ -5,7 +5,7 @@ import type { Credentials } from "./cluster-login.ts";
 import { isLoopback } from "./open-listener.ts";
 
 /**
- * A login in the address is for all users. Otherwise users who have signed in have their own, but their
+ * A login in the address is for all users. Otherwise users who have logged in have their own, but their
  * passwords are not sent unencrypted to other machines.
  */
 export function accessTo(

@@ -1,4 +1,4 @@
-/** Which web pages may connect, by the texts that people write into a configuration. */
+/** Which web pages may connect, by the texts that users write into a configuration. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allowsOrigin, readOrigins } from "./allowed-origins.ts";

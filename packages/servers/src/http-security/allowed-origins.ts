@@ -18,7 +18,7 @@ export function readOrigins(texts: readonly string[]): readonly string[] {
     const written = text.trim().toLowerCase().replace(/\/$/, "");
     if (written !== anyOrigin && !originForm.test(written))
       throw new StartError(`${text} is not the origin of a web page, such as https://shop.example.`);
-    // Browsers leave out the usual port.
+    // Browsers leave out the default port.
     return /^https?:/.test(written) ? (URL.parse(written)?.origin ?? written) : written;
   });
 }

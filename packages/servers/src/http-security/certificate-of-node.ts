@@ -24,7 +24,7 @@ export class CertificateOfNode {
   }
 
   /**
-   * Sends the certificate and its renewals. The process must have an IPC channel; it may ask for the certificate later.
+   * Sends the certificate and its renewals. The process must have an IPC channel; it may request the certificate later.
    */
   sendTo(child: ChildProcess): void {
     this.#processes.add(child);

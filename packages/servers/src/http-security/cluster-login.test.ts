@@ -1,4 +1,4 @@
-/** People log in to a node with any mechanism that it supports, over TLS, trusting the node's own certificate. */
+/** Users log in to a node with any mechanism that it supports, over TLS, trusting the node's own certificate. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Logger, silentLogger } from "@samsa/env";

@@ -1,4 +1,4 @@
-/** Logs a person in to the cluster with a name and a password, by any mechanism that the cluster supports. */
+/** Logs a user in to the cluster with a name and a password, by any mechanism that the cluster supports. */
 import { Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
 import { forwardedFor as proofOf, type Voucher } from "@samsa/client/connections";
 import { describeServers, parseTokenUserName } from "@samsa/commands/servers";
@@ -8,7 +8,7 @@ import { LoginError } from "./login-error.ts";
 export interface Credentials {
   readonly name: string;
   readonly password: string;
-  /** The IP address of the person. */
+  /** The IP address of the user. */
   readonly address?: string;
   /** The IP address that another server has reported, signed so that the brokers can verify it. */
   readonly forwardedFor?: string | undefined;
@@ -17,7 +17,7 @@ export interface Credentials {
 export interface LoggedIn {
   /** The name of the user. For a delegation token it is that of its owner. */
   readonly name: string;
-  /** To create further clients for the same person. */
+  /** To create further clients for the same user. */
   readonly options: KafkaOptions;
   readonly kafka: Kafka;
 }
@@ -30,7 +30,7 @@ export type LogIn = (credentials: Credentials, before?: LoggedIn) => Promise<Log
 
 /**
  * `connection` returns how to connect to the cluster, and is called for each login. With `voucher`, ACLs for single
- * hosts apply to the person's address, otherwise to that of this machine.
+ * hosts apply to the user's address, otherwise to that of this machine.
  */
 export function clusterLogin(connection: () => KafkaOptions, voucher?: Voucher): LogIn {
   // Mechanisms that do not send the password come first, and before them the one that worked last.

@@ -3,10 +3,11 @@
  * as them, so the cluster's ACLs apply to them, and its audit log names them.
  *
  * ```ts
- * const people = new People({ clock, logIn: clusterLogin(() => ({ brokers, tls })) });
- * using visit = await people.enter({ name, password }, request.socket.remoteAddress);   // may reject with SignInRefused
- * visit.person.kafka.admin();
- * visit.person.ended.addEventListener("abort", stopTheirQuery);   // the password was changed, or the user removed
+ * const users = new Users({ clock, logIn: clusterLogin(() => ({ brokers, tls })) });
+ * using session = await users.enter({ name, password }, request.socket.remoteAddress);   // may reject with
+ * SignInRefused
+ * session.user.kafka.admin();
+ * session.user.ended.addEventListener("abort", stopTheirQuery);   // the password was changed, or the user removed
  * ```
  */
 import { createHmac, randomBytes } from "node:crypto";
@@ -16,7 +17,7 @@ import { FailedLogins } from "./failed-logins.ts";
 import { LoginError } from "./login-error.ts";
 import { LoggedInUser, type User } from "./user.ts";
 
-/** Bounded, because each person has connections to the brokers. */
+/** Bounded, because each user has connections to the brokers. */
 const usersMax = 200;
 
 export interface UserSessionsOptions {
@@ -24,7 +25,7 @@ export interface UserSessionsOptions {
   readonly logIn: LogIn;
 }
 
-/** The person's client stays open at least until the visit is disposed. */
+/** The user's client stays open at least until the session is disposed. */
 export interface UserSession extends Disposable {
   readonly user: User;
 }
@@ -42,7 +43,7 @@ export class UserSessions {
   }
 
   /**
-   * Reuses the login of a person who is already signed in. Rejects with `LoginError`, or with the client's error if
+   * Reuses the login of a user who is already logged in. Rejects with `LoginError`, or with the client's error if
    * the cluster cannot be reached.
    */
   async enter({ name, password, forwardedFor }: Credentials, address = ""): Promise<UserSession> {

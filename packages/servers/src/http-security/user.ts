@@ -1,4 +1,4 @@
-/** A person who has logged in to the cluster through one of Samsa's web servers. */
+/** A user who has logged in to the cluster through one of Samsa's web servers. */
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import type { Clock } from "@samsa/env";
 import type { Credentials, LoggedIn, LogIn } from "./cluster-login.ts";
@@ -7,16 +7,16 @@ import { LoginError } from "./login-error.ts";
 /** How often the credentials are checked again: Kafka does not close existing connections when a password changes. */
 const checkMs = 60_000;
 /**
- * The client is closed after this many checks without a visit. It is not closed at once, because clients without
+ * The client is closed after this many checks without a session. It is not closed at once, because clients without
  * cookies log in for each request.
  */
 const emptyChecksMax = 5;
 
 export interface User {
   readonly name: string;
-  /** Logged in as the person. */
+  /** Logged in as the user. */
   readonly kafka: Kafka;
-  /** To create further clients that are logged in as the person. */
+  /** To create further clients that are logged in as the user. */
   readonly options: KafkaOptions;
   /** Aborted when the credentials are no longer valid, at most a minute later. */
   readonly ended: AbortSignal;
@@ -27,7 +27,7 @@ export interface UserOptions {
   readonly logIn: LogIn;
   readonly credentials: Credentials;
   readonly loggedIn: LoggedIn;
-  /** Called when the person's client is closed. */
+  /** Called when the user's client is closed. */
   readonly left: () => void;
 }
 

@@ -1,4 +1,4 @@
-/** Log lines for people and in JSON. */
+/** Log lines for users and in JSON. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createLogLines, type LogOptions } from "./log-lines.ts";

@@ -1,5 +1,5 @@
 /**
- * Writes a node's log: one line for each event, for people (time, level, logger, message, fields) or as JSON. Lines are
+ * Writes a node's log: one line for each event, for users (time, level, logger, message, fields) or as JSON. Lines are
  * written synchronously: a node logs events and not requests, and a line must be written before a crash.
  *
  * It uses no library, to keep the start short.

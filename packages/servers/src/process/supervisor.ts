@@ -1,5 +1,6 @@
 /**
- * Keeps processes running: the nodes of a cluster on this machine, or a server beside a node. One that dies is restarted after a pause,
+ * Keeps processes running: the nodes of a cluster on this machine, or a server of a node. One that dies is restarted
+ * after a pause,
  * which grows while it keeps dying.
  *
  * Invariants: no node runs twice; after `stop` no node is started; `run` resolves when all nodes have ended.
@@ -18,7 +19,7 @@ export interface NodeProcess {
   /** Resolves when the node serves clients; stays pending if it never does. */
   readonly ready: Promise<void>;
   readonly ended: Promise<ExitStatus>;
-  /** Asks the process to stop cleanly. */
+  /** Queries the process to stop cleanly. */
   stop(): void;
   kill(): void;
 }

@@ -1,4 +1,4 @@
-/** The schema registry beside a node. */
+/** The schema registry of a node. */
 import { defineServer, missingIfTopic } from "../definition/define-server.ts";
 import { passwordAccess } from "../definition/password-access.ts";
 

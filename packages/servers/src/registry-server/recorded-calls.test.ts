@@ -1,6 +1,7 @@
 /**
- * Calls that were sent to Karapace 3.15.2 get the same answers here. `testdata/karapace-rest.jsonl` has them in order;
- * where Confluent's registry answers in another way, it is followed, and the difference stands below.
+ * Calls that were sent to Karapace 3.15.2 get the same responses here. `testdata/karapace-rest.jsonl` has them in
+ * order;
+ * where Confluent's registry responds in another way, it is followed, and the difference stands below.
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -17,7 +18,7 @@ interface Recorded {
   readonly answer: unknown;
 }
 
-/** By "METHOD path": what Confluent's registry answers in place of Karapace. */
+/** By "METHOD path": what Confluent's registry responds in place of Karapace. */
 const deliberate: Readonly<Record<string, { readonly status: number; readonly answer: unknown }>> = {
   "GET /config/orders-value": {
     status: 404,

@@ -1,7 +1,7 @@
-/** How endpoints are written: each returns its answer, which is sent as JSON. */
+/** How endpoints are written: each returns its response, which is sent as JSON. */
 import type { RegistryCall } from "./call.ts";
 
-/** An answer that is JSON text already, such as a schema. */
+/** A response that is JSON text already, such as a schema. */
 export class PlainText {
   readonly text: string;
 

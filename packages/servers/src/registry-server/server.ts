@@ -1,5 +1,6 @@
 /** The HTTP API of Confluent's registry in front of a registry. */
 
+import { messageOf } from "@samsa/env";
 import { NotPrimaryError, type Registry, RegistryError } from "@samsa/registry/server";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";

@@ -13,7 +13,7 @@ import { startNode } from "samsa";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
 const sessionTimeoutMs = 800;
-/** A frozen registry answers nobody. */
+/** A frozen registry serves nobody. */
 const responseTimeoutMs = 1500;
 
 interface Served {

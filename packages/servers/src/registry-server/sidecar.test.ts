@@ -21,7 +21,7 @@ interface LogLine {
   readonly console?: string;
 }
 
-/** Signs in to the console. Returns a function that calls its operations. */
+/** Logs in to the console. Returns a function that calls its operations. */
 async function atConsole(address: string | undefined, name: string, password: string) {
   const post = (operation: string, body: object, cookie = "") => {
     const headers = { "content-type": "application/json", origin: `${address}`, cookie };

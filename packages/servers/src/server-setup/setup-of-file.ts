@@ -45,12 +45,12 @@ export async function setupOfFile(
     throw new StartError(
       `Passwords of users would be sent unencrypted. Set listeners=https://${address.host}:${address.port} in ${file}, or use --host 127.0.0.1.`,
     );
-  const { sasl: _, ...sessions } = own;
+  const { sasl: _, ...userOptions } = own;
   return {
     ...common,
     ...address,
     own,
-    users: { connection: () => sessions, requiresLogin: !isOpen },
+    users: { connection: () => userOptions, requiresLogin: !isOpen },
     certificate: isEncrypted ? await certificateOfFile(file, world) : undefined,
   };
 }

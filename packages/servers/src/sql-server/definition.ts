@@ -1,4 +1,4 @@
-/** The SQL server beside a node. */
+/** The SQL server of a node. */
 import { join } from "node:path";
 import { defineServer, missingIfTopic } from "../definition/define-server.ts";
 import { passwordAccess } from "../definition/password-access.ts";

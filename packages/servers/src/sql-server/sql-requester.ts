@@ -6,7 +6,7 @@ import { defaultLimits } from "./limits.ts";
 import { linesOf } from "./lines-of.ts";
 import { delimited, json } from "./media-types.ts";
 
-/** A server that does not answer in this time is considered dead, and the rows are obtained in another way. */
+/** A server that does not respond in this time is considered dead, and the rows are obtained in another way. */
 const responseTimeoutMs = 3000;
 
 export interface SqlRequestOptions {

@@ -44,7 +44,7 @@ export class ErrorExplainingStore implements ObjectStore {
   }
 }
 
-/** Nothing can be missing for a write: some servers answer with 404 to an unknown user. */
+/** Nothing can be missing for a write: some servers respond with 404 to an unknown user. */
 function explainWrite(error: unknown): never {
   const isMissing = error instanceof ObjectStoreError && error.problem === "missing";
   return explain(isMissing ? new ObjectStoreError("refused", error.message, { cause: error }) : error);

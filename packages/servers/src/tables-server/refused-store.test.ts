@@ -8,7 +8,7 @@ import { Warehouse } from "@samsa/lake";
 import { tablesLocationOf } from "../settings/tables-location.ts";
 import { ErrorExplainingStore } from "./explained-store.ts";
 
-/** Returns the message of the first use of a bucket on a server that always answers like this. */
+/** Returns the message of the first use of a bucket on a server that always responds like this. */
 async function errorMessageOf(result: (response: ServerResponse) => void): Promise<string> {
   const server = createServer((request, response) => {
     request.resume();

@@ -23,7 +23,7 @@ export class Tokens {
     this.#world = world;
   }
 
-  /** Must only be called after the credentials were checked. Returns the answer to the client. */
+  /** Must only be called after the credentials were checked. Returns the response to the client. */
   issue(credentials: Credentials): object {
     const { clock, random } = this.#world;
     const token = random.bytes(tokenBytes).toString("hex");

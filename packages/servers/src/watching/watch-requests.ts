@@ -1,6 +1,7 @@
 /**
  * Serves `/metrics` and `/metrics/clients` (the clients' own metrics) for Prometheus, and `/healthz` and `/readyz` for
- * orchestrators and load balancers. The node's own process answers, so an answer proves that its event loop is running.
+ * orchestrators and load balancers. The node's own process answers, so a response proves that its event loop is
+ * running.
  */
 
 import { createHash, timingSafeEqual } from "node:crypto";

@@ -1,4 +1,4 @@
-/** The answers to monitoring requests, on the console's port and on a separate one. */
+/** The responses to monitoring requests, on the console's port and on a separate one. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { request } from "node:http";

@@ -1,5 +1,6 @@
 /**
- * One page's connection to a broker. It passes all bytes on unchanged, in both directions, and reads from one side only
+ * One browser client's connection to a broker. It passes all bytes on unchanged, in both directions, and reads from one
+ * side only
  * as fast as the other side reads.
  *
  * Invariants: when one side closes, the other one is closed, too; `closed` is called once, also if connecting fails.
@@ -23,7 +24,7 @@ export class BrokerConnection implements ConnectionOwner {
   readonly #opened = Promise.withResolvers<void>();
   #client: WebSocket | undefined;
   #refused: (reason: Error) => void = () => {};
-  /** Undefined once the page's first request was sent. */
+  /** Undefined once the browser client's first request was sent. */
   #introduction: ClientAddressInjector | undefined;
   #isHeld = false;
 
@@ -49,7 +50,10 @@ export class BrokerConnection implements ConnectionOwner {
     return end;
   }
 
-  /** From now on the page and the broker talk to each other. `refused` is called if the page sends invalid data. */
+  /**
+   * From now on the browser client and the broker talk to each other. `refused` is called if the browser client sends
+   * invalid data.
+   */
   join(
     socket: WebSocket,
     options: { readonly introduction: ClientAddressInjector | undefined; readonly refused: (reason: Error) => void },
@@ -121,7 +125,7 @@ export class BrokerConnection implements ConnectionOwner {
   }
 
   #refuse(socket: WebSocket, reason: Error): undefined {
-    // What the page still sends is dropped.
+    // What the browser client still sends is dropped.
     socket.removeAllListeners("message");
     socket.close(endCode.unsupportedData);
     this.#refused(reason);

@@ -1,8 +1,10 @@
 /**
- * Adds the address of a page to its first request, with the proof of a node. The brokers then apply ACLs for single
- * hosts to the page, and the audit log has its address.
+ * Adds the address of a browser client to its first request, with the proof of a node. The brokers then apply ACLs for
+ * single
+ * hosts to the browser client, and the audit log has its address.
  *
- * Clients begin with ApiVersions. Any other beginning is refused, because the page would have the gateway's address.
+ * Clients begin with ApiVersions. Any other beginning is refused, because the browser client would have the gateway's
+ * address.
  */
 import { versionsMessage } from "@samsa/client/connections";
 import { decodeRequestHeader, encodeRequestFrame, ProtocolError, Reader } from "@samsa/protocol";

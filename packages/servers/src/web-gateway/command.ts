@@ -1,4 +1,4 @@
-/** `samsa gateway`: lets web pages use a Kafka cluster with the client, until a signal stops it. */
+/** `samsa gateway`: lets browser clients use a Kafka cluster with the client, until a signal stops it. */
 
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { addClusterOptions, type ClusterOptions, parseWholeNumber } from "@samsa/commands/connection";
@@ -32,7 +32,7 @@ export function define(command: Command): void {
     .option("--behind-proxy", "a proxy in front terminates TLS, and forwards browser clients from other machines")
     .option(
       "--https-config <file>",
-      "let pages connect with wss://: a file with ssl.keystore.* settings, like server.properties",
+      "let browser clients connect with wss://: a file with ssl.keystore.* settings, like server.properties",
       (path) => resolveFromCallerDirectory(path),
     )
     .option("--max-connections <number>", "the maximum number of open browser connections", atLeastOne, connectionsMax)

@@ -1,4 +1,4 @@
-/** The gateway for web pages beside a node. */
+/** The gateway for browser clients of a node. */
 import type { Node } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { listOf } from "@samsa/commands/properties";
@@ -13,9 +13,9 @@ import type { BrokerAddress } from "./known-brokers.ts";
 import { defaultLimits } from "./limits.ts";
 
 export interface WebSettings {
-  /** From `readOrigins`; empty for the pages of this machine. */
+  /** From `readOrigins`; empty for the browser clients of this machine. */
   readonly origins: readonly string[];
-  /** A proxy in front does TLS, and forwards pages from other machines. */
+  /** A proxy in front does TLS, and forwards browser clients from other machines. */
   readonly isBehindProxy: boolean;
   readonly connectionsMax: number;
   readonly messageBytesMax: number;
@@ -89,7 +89,7 @@ interface Exposure {
   readonly remedy: string;
 }
 
-/** Throws `StartError` if every web page would get access, or if passwords would be sent unencrypted. */
+/** Throws `StartError` if every browser client would get access, or if passwords would be sent unencrypted. */
 export function checkAccess(
   { origins, isBehindProxy }: WebSettings,
   { host, isHttps, requiresLogin, remedy }: Exposure,

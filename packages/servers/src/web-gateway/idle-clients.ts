@@ -1,4 +1,7 @@
-/** Disconnects pages that have vanished, such as those of a computer that sleeps: their connections end without a word. */
+/**
+ * Disconnects browser clients that have vanished, such as those of a computer that sleeps: their connections end
+ * without a word.
+ */
 import type { Socket } from "node:net";
 import type { Clock, Timer } from "@samsa/env";
 import type { WebSocket } from "ws";
@@ -20,7 +23,7 @@ export class IdleClients {
     this.#silentMsMax = silentMsMax;
   }
 
-  /** Until the page is disconnected. */
+  /** Until the browser client is disconnected. */
   watch(client: WebSocket, socket: Socket): void {
     this.#clients.set(client, { socket, bytesRead: 0, isPinged: false });
     client.once("close", () => this.#clients.delete(client));

@@ -1,7 +1,8 @@
 /**
- * The brokers that pages can reach: those of the cluster, by their ids. A page never names a host or a port.
+ * The brokers that browser clients can reach: those of the cluster, by their ids. A browser client never names a host
+ * or a port.
  *
- * Invariant: the cluster is asked at most once in `pauseMs`, whatever pages ask for.
+ * Invariant: the cluster is queried at most once in `pauseMs`, whatever browser clients request.
  */
 import type { Clock } from "@samsa/env";
 

@@ -1,4 +1,4 @@
-/** Opens the gateway for web pages. A node tells it where the brokers are, and serves its metrics. */
+/** Opens the gateway for browser clients. A node tells it where the brokers are, and serves its metrics. */
 import type { TlsOptions, World } from "@samsa/env";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import type { NodeChannel, OpenServer, ServerContext } from "../server-setup/setup.ts";

@@ -1,5 +1,6 @@
 /**
- * Starts one TLS handshake in each turn of the event loop. After a restart thousands of pages connect at once, and a
+ * Starts one TLS handshake in each turn of the event loop. After a restart thousands of browser clients connect at
+ * once, and a
  * handshake takes a millisecond. If all ran together, each would end as late as the last one, and open connections
  * would wait for all of them.
  */

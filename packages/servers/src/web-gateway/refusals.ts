@@ -1,13 +1,15 @@
 /**
- * Counts what the gateway refuses, and logs each cause at once, but only once a minute, because thousands of pages may
+ * Counts what the gateway refuses, and logs each cause at once, but only once a minute, because thousands of browser
+ * clients may
  * try again and again.
  */
 import type { World } from "@samsa/env";
 
 const refusalReasons = ["origin", "address", "limit", "broker", "message"] as const;
 /**
- * `origin`: the page is not allowed; `address`: the path or the broker is unknown; `limit`: there are too many
- * connections; `broker`: the broker cannot be reached; `message`: the page has sent invalid or too much data.
+ * `origin`: the browser client is not allowed; `address`: the path or the broker is unknown; `limit`: there are too
+ * many
+ * connections; `broker`: the broker cannot be reached; `message`: the browser client has sent invalid or too much data.
  */
 export type RefusalReason = (typeof refusalReasons)[number];
 

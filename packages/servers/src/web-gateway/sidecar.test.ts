@@ -1,4 +1,7 @@
-/** `samsa start --web` on a node with logins: a page works as the user who has logged in through its WebSocket. */
+/**
+ * `samsa start --web` on a node with logins: a browser client works as the user who has logged in through its
+ * WebSocket.
+ */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

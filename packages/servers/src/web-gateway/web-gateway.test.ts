@@ -1,4 +1,4 @@
-/** What web pages can do through the gateway, and what is refused. */
+/** What browser clients can do through the gateway, and what is refused. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
@@ -64,7 +64,7 @@ async function browserAt(url: string, headers: Readonly<Record<string, string>> 
   return browser;
 }
 
-/** The HTTP status with which the gateway refuses a page. */
+/** The HTTP status with which the gateway refuses a browser client. */
 async function refusalOf(url: string, headers: Readonly<Record<string, string>> = {}): Promise<number> {
   const browser = new OtherWebSocket(url, { headers });
   const [, response] = await once(browser, "unexpected-response");

@@ -1,5 +1,6 @@
 /**
- * The way into a Kafka cluster for web pages, which can open nothing but WebSockets: `/kafka` leads to any broker, and
+ * The way into a Kafka cluster for browser clients, which can open nothing but WebSockets: `/kafka` leads to any
+ * broker, and
  * `/kafka/3` to broker 3. Each WebSocket is one connection of Kafka's protocol, and the broker decides what it may do.
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, STATUS_CODES } from "node:http";
@@ -27,16 +28,19 @@ export interface GatewayOptions {
   readonly brokers: KnownBrokers;
   /** For the connections to the brokers; undefined if the listener has no TLS. */
   readonly tls?: (() => TlsOptions) | undefined;
-  /** If set, pages connect with `wss://`. */
+  /** If set, browser clients connect with `wss://`. */
   readonly certificate?: ServerCertificate | undefined;
   /** From `readOrigins`. */
   readonly origins: readonly string[];
   /** Further host names; undefined for all. The origin check alone prevents DNS rebinding. */
   readonly hosts?: readonly string[] | undefined;
   readonly requiresLogin: boolean;
-  /** A proxy in front reports the addresses of pages. Without logins, pages are only served behind one if this is set. */
+  /**
+   * A proxy in front reports the addresses of browser clients. Without logins, browser clients are only served behind
+   * one if this is set.
+   */
   readonly isBehindProxy: boolean;
-  /** Lets the brokers trust the addresses of pages; undefined if the gateway has no node. */
+  /** Lets the brokers trust the addresses of browser clients; undefined if the gateway has no node. */
   readonly voucher?: Voucher | undefined;
   readonly limits?: Partial<GatewayLimits>;
 }
@@ -56,12 +60,12 @@ interface Refusal {
 }
 
 const pathForm = /^\/kafka(?:\/(?<id>\d{1,10}))?\/?(?:\?|$)/;
-/** Pages that come back together wait here until they are accepted. */
+/** Browser clients that come back together wait here until they are accepted. */
 const backlog = 4096;
-/** Connections that are no WebSocket yet, or only ask for `/healthz`. */
+/** Connections that are no WebSocket yet, or only request `/healthz`. */
 const otherConnectionsMax = 1000;
 const headersMsMax = 30_000;
-/** How long pages have to confirm the end of a connection. */
+/** How long browser clients have to confirm the end of a connection. */
 const closeMsMax = 3000;
 const goingAway = 1001;
 
@@ -85,7 +89,7 @@ export class WebGateway implements AsyncDisposable {
     const sockets = {
       noServer: true,
       clientTracking: false,
-      // Compression costs 270 KB for each page.
+      // Compression costs 270 KB for each browser client.
       perMessageDeflate: false,
       skipUTF8Validation: true,
       maxPayload: this.#limits.messageBytesMax,
@@ -124,7 +128,7 @@ export class WebGateway implements AsyncDisposable {
     };
   }
 
-  /** Disconnects all pages. */
+  /** Disconnects all browser clients. */
   async close(): Promise<void> {
     this.#sockets.close();
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));

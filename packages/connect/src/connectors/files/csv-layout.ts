@@ -1,6 +1,6 @@
 /**
  * What a CSV file looks like: its delimiter, and the names of its columns. Spreadsheets write semicolons or tabs in some
- * countries, people add a title above the header, and Excel may have a line `sep=;`.
+ * countries, users add a title above the header, and Excel may have a line `sep=;`.
  */
 import { parse } from "csv-parse/sync";
 import { rowEnds } from "./record-ends.ts";

@@ -1,4 +1,4 @@
-/** Files as people and spreadsheets save them, read and written. */
+/** Files as users and spreadsheets save them, read and written. */
 import assert from "node:assert/strict";
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

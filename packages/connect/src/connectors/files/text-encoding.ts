@@ -1,4 +1,4 @@
-/** The encodings in which people save text files, with the bytes that a text takes in them. */
+/** The encodings in which users save text files, with the bytes that a text takes in them. */
 
 export interface TextEncoding {
   readonly label: string;

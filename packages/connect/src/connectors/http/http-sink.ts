@@ -66,7 +66,7 @@ const reportedPauseMsMin = 1000;
 const reportedSilenceMs = 10_000;
 const retryAfterMsMax = 24 * 3_600_000;
 const quotedLengthMax = 500;
-/** How much of an answer is read. */
+/** How much of a response is read. */
 const responseBytesMax = 64 * 1024;
 
 type Content = Pick<HttpRequest, "method" | "headers" | "body">;
@@ -95,7 +95,7 @@ export const httpSink = sink({
 
 interface Outage {
   readonly error: Error;
-  /** What the service asks for; undefined if it says nothing. */
+  /** What the service requests; undefined if it says nothing. */
   readonly retryAfterMs?: number | undefined;
 }
 
@@ -183,7 +183,7 @@ class HttpService {
   }
 }
 
-/** Reads a short answer to its end, so that its connection can be used again. */
+/** Reads a short response to its end, so that its connection can be used again. */
 async function startOf({ body }: HttpStream): Promise<string> {
   const chunks: Uint8Array[] = [];
   let size = 0;

@@ -1,5 +1,5 @@
 /**
- * Receives the requests of a webhook. Each waits for its answer until the source says what has become of it.
+ * Receives the requests of a webhook. Each waits for its response until the source says what has become of it.
  *
  * Invariant: only `answer` confirms a request. Without it the sender gets an error, and can send the request again.
  */
@@ -18,7 +18,7 @@ export interface WebhookRules extends WebhookAuthRules {
 export interface WebhookRequest {
   readonly headers: RequestHeaders;
   readonly body: Buffer;
-  /** Only the first answer counts. */
+  /** Only the first response counts. */
   answer(status: number, reason?: string): void;
 }
 
@@ -42,7 +42,7 @@ export class WebhookServer {
     this.#signal = signal;
     signal.addEventListener("abort", () => this.#wake(), { once: true });
     this.#server = createServer({ requestTimeout: requestMsMax }, (request, response) => {
-      // A sender that gives up while it sends has no use for an answer.
+      // A sender that gives up while it sends has no use for a response.
       this.#receive(request, response).catch(() => response.destroy());
     });
     this.#server.maxConnections = connectionsMax;
@@ -63,7 +63,7 @@ export class WebhookServer {
     return this.#signal.aborted ? [] : this.#received.splice(0);
   }
 
-  /** Ends all connections. Senders without an answer send again. */
+  /** Ends all connections. Senders without a response send again. */
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     this.#server.closeAllConnections();
@@ -79,7 +79,7 @@ export class WebhookServer {
     const refusal = this.#refusalOf(request);
     if (refusal !== undefined) return refuse(request, response, refusal);
     const chunks: Buffer[] = [];
-    // Whoever gets an answer while still sending reads it only after the rest is received.
+    // Whoever gets a response while still sending reads it only after the rest is received.
     for await (const chunk of request.iterator({ destroyOnReturn: false })) {
       bytes += chunk.length;
       this.#waitingBytes += chunk.length;

@@ -1,7 +1,8 @@
 /**
  * The connector `webhook`: other systems send it records by HTTP.
  *
- * A request is answered when its record is committed. A sender without an answer sends again, so a record may come twice.
+ * A request gets its response when its record is committed. A sender without a response sends again, so a record may
+ * come twice.
  */
 
 import { parseLosslessJson } from "@samsa/values";

@@ -154,7 +154,7 @@ export class ChangeReader {
         for (const name of this.#readAmong(statement.tables).map(fullName)) {
           this.haveTablesChanged = true;
           reading.status.addDifference(
-            `ALTER TABLE has added or removed rows of ${name} without a change each. ${resetOffsetsHint}`,
+            `ALTER TABLE has added or removed rows of ${name} without row change events. ${resetOffsetsHint}`,
           );
         }
         return;

@@ -70,7 +70,7 @@ export const definitions = {
     importance: "high",
     group: "Topics",
     doc: "The first part of the topics' names, PREFIX.DATABASE.TABLE. The connector's name if missing.",
-    check: (value: string) => (/^[\w.-]+$/.test(value) ? undefined : "It has letters, digits and . _ - only."),
+    check: (value: string) => (/^[\w.-]+$/.test(value) ? undefined : "Only letters, digits and . _ - are allowed."),
   },
   "database.include.list": tables("Regular expressions for the databases to read. All if empty."),
   "database.exclude.list": tables("Regular expressions for the databases to exclude."),
@@ -151,9 +151,9 @@ export const rules: SettingRules = {
   ignored,
   refusedUnless: { ...debeziumDefaults, "include.query": "false", "table.ignore.builtin": "true" },
   refused: {
-    "provide.transaction.metadata": "Transactions get no topic of their own here.",
-    "incremental.snapshot.*": "Snapshots on request are not built.",
-    "signal.data.collection": "Snapshots on request are not built.",
+    "provide.transaction.metadata": "The transaction metadata topic is not supported.",
+    "incremental.snapshot.*": "Ad hoc snapshots are not supported.",
+    "signal.data.collection": "Ad hoc snapshots are not supported.",
     "snapshot.select.statement.overrides*": "Snapshots read whole tables.",
     "include.query": "Statements are not written.",
     "database.ssl.*":
@@ -183,7 +183,7 @@ export function addressOf(config: MariadbSettings): Address {
   if (config.url !== undefined) {
     const url = URL.parse(config.url);
     if (url === null || !/^(?:mariadb|mysql):$/.test(url.protocol))
-      throw new Error("url is not like mariadb://user:password@host:port/database");
+      throw new Error("url must have the form mariadb://user:password@host:port/database");
     const decoded = (part: string): string | undefined => (part === "" ? undefined : decodeURIComponent(part));
     return {
       host: decoded(url.hostname) ?? "localhost",

@@ -172,7 +172,7 @@ class Reader {
     const length = this.#int16();
     const start = this.#at;
     this.#at += length;
-    if (length < 0 || this.#at > this.#bytes.length) throw new RangeError("a text is longer than the record");
+    if (length < 0 || this.#at > this.#bytes.length) throw new RangeError("a string's length exceeds the record");
     return this.#bytes.toString("utf8", start, this.#at);
   }
 

@@ -129,5 +129,5 @@ test("topics mirrored under the same name are not mirrored back until the first 
 
 test("mirroring a cluster into itself is refused", async () => {
   const config = { "connector.class": "mirror", "source.cluster.bootstrap.servers": target.bootstrapServers };
-  await assert.rejects(opened.worker.configure("self", config), /It is the worker's own cluster/);
+  await assert.rejects(opened.worker.configure("self", config), /The source is the worker's own cluster/);
 });

@@ -54,8 +54,8 @@ export const flowSettings = {
     type: "string",
     default: ".",
     group: "Names",
-    doc: "Stands between source and topic.",
-    check: (text: string) => (/^[\w.-]+$/.test(text) ? undefined : "It has letters, digits and . _ - only."),
+    doc: "The separator between the source cluster's alias and the topic.",
+    check: (text: string) => (/^[\w.-]+$/.test(text) ? undefined : "Only letters, digits and . _ - are allowed."),
   },
   "replication.policy.internal.topic.separator.enabled": flag(
     true,
@@ -111,7 +111,7 @@ export const topicSettings = {
     default: 100,
     min: 0,
     importance: "low",
-    doc: "How many records a group may get again after it has moved.",
+    doc: "The maximum number of records that a group may reprocess after it has moved.",
   },
   "offset-syncs.topic.replication.factor": replicas(3, "the topic with offset syncs"),
   "consumer.auto.offset.reset": {
@@ -163,7 +163,7 @@ export const groupSettings = {
 
 export const heartbeatSettings = {
   "emit.heartbeats.enabled": flag(true, "The connector for heartbeats does nothing else."),
-  "emit.heartbeats.interval.seconds": seconds(1, "How often there is a heartbeat"),
+  "emit.heartbeats.interval.seconds": seconds(1, "How often a heartbeat is written"),
   "heartbeats.topic.replication.factor": replicas(3, "the topic with heartbeats"),
 } as const;
 

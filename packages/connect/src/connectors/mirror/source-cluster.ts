@@ -38,7 +38,7 @@ export async function validateSourceCluster(context: Context): Promise<readonly 
       context.kafka.admin().cluster.describe(options),
     ]);
     if (clusterId === null || clusterId !== target.clusterId) return [];
-    return [{ setting, message: "It is the worker's own cluster. Run the worker at the cluster that gets the copy." }];
+    return [{ setting, message: "The source is the worker's own cluster. Run the worker at the target cluster." }];
   } catch (error) {
     const reason = messageOf(error);
     return [{ setting, message: `${context.config[setting]} cannot be reached: ${reason}` }];

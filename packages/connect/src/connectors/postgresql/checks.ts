@@ -7,7 +7,7 @@ import { Slot } from "./replication/slot.ts";
 import { isTableRead, type PostgresSettings } from "./settings.ts";
 import { identityProblem, type Publisher, publishProblem, readProblem } from "./table-problems.ts";
 
-/** More mistakes of one kind are counted, not listed. */
+/** More errors of one kind are counted, not listed. */
 const listedMax = 10;
 
 interface ServerState {

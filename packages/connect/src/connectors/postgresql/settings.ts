@@ -76,7 +76,7 @@ export const definitions = {
     importance: "high",
     group: "Topics",
     doc: "The first part of the topics' names, PREFIX.SCHEMA.TABLE. The connector's name if missing.",
-    check: (value: string) => (/^[\w.-]+$/.test(value) ? undefined : "has letters, digits and . _ - only"),
+    check: (value: string) => (/^[\w.-]+$/.test(value) ? undefined : "must contain only letters, digits and . _ -"),
   },
   "schema.include.list": {
     type: "list",
@@ -127,7 +127,7 @@ export const definitions = {
     importance: "medium",
     group: "Replication",
     doc: "Name of the replication slot. Each connector of a database needs its own.",
-    check: (value: string) => (/^[a-z0-9_]{1,63}$/.test(value) ? undefined : "has small letters, digits and _ only"),
+    check: (value: string) => (/^[a-z0-9_]{1,63}$/.test(value) ? undefined : "must contain only lowercase letters, digits and _"),
   },
   "publication.name": {
     type: "string",
@@ -215,7 +215,7 @@ export const definitions = {
     type: "string",
     default: "__debezium_unavailable_value",
     group: "Values",
-    doc: "Stands for large values that a statement did not change, which PostgreSQL does not send.",
+    doc: "The placeholder for unchanged TOAST values, which PostgreSQL does not send.",
   },
   "column.propagate.source.type": columnPropagateSourceType,
   "tombstones.on.delete": tombstonesOnDelete,
@@ -265,9 +265,9 @@ const ignored = [
 ];
 
 const refused = {
-  "provide.transaction.metadata": "transactions get no topic of their own here",
-  "incremental.snapshot.chunk.size": "snapshots on request are not built",
-  "signal.data.collection": "snapshots on request are not built",
+  "provide.transaction.metadata": "the transaction metadata topic is not supported",
+  "incremental.snapshot.chunk.size": "ad hoc snapshots are not supported",
+  "signal.data.collection": "ad hoc snapshots are not supported",
   "snapshot.select.statement.overrides": "snapshots read whole tables",
   "money.fraction.digits": "money has two digits",
   converters: "Java classes cannot be loaded",

@@ -10,7 +10,7 @@ export const rowSettings = {
   "unavailable.value.placeholder": {
     type: "string",
     default: defaultPlaceholder,
-    doc: "Stands for large values that did not change.",
+    doc: "The placeholder for unchanged TOAST values.",
   },
 } as const;
 

@@ -104,7 +104,7 @@ test("the S3 sink writes each record exactly once despite failed writes, lost re
   const store = new MemoryStore();
   let writes = 0;
   store.disturb = (when) => {
-    // The second object is there, but its answer is lost; the fifth is not there.
+    // The second object is there, but its response is lost; the fifth is not there.
     if ([4, 11].includes(++writes)) throw new ObjectStoreError("unavailable", `the store is away ${when} a write`);
   };
   const values = Array.from({ length: 500 }, (_, id) => ({ id }));

@@ -38,7 +38,7 @@ interface OpenObject extends ObjectOrigin {
 export const s3Sink: SinkConnector = sink({
   config: definitions,
   rules,
-  doc: "Topics into objects of S3 or files of a folder.",
+  doc: "Writes topics to S3 objects or to files in a folder.",
   commitsOffsets: true,
   check: validateObjectStore,
   async open(context) {
@@ -131,9 +131,9 @@ class S3Objects {
     const onNull = config["behavior.on.null.values"].toLowerCase();
     if (isNull && onNull === "ignore") return;
     if (isNull && onNull === "fail")
-      throw new RecordRefused(record, "It has no value, and behavior.on.null.values=fail.");
+      throw new RecordRefused(record, "The record has no value, and behavior.on.null.values=fail.");
     if (hasParentSegment(folder))
-      throw new RecordRefused(record, "A transform has given it a topic with .. as a folder.");
+      throw new RecordRefused(record, "A transform has routed the record to a topic with .. as a path segment.");
     const row = this.#format.rowOf(record);
     const interval = config["rotate.interval.ms"];
     const isLate = object !== undefined && interval >= 0 && timestampMs - object.firstTimestampMs >= interval;

@@ -17,7 +17,7 @@ export const definitions = {
     check: (url: string) =>
       /^s3:\/\/[^/]|^(?![a-z][a-z\d+.-]*:\/\/)./i.test(url)
         ? wrongKeyPart(/^s3:/i.test(url) ? url : "")
-        : "It is neither s3://BUCKET/PREFIX nor a folder.",
+        : "The value is neither s3://BUCKET/PREFIX nor a folder.",
   },
   "s3.bucket.name": {
     type: "string",
@@ -77,7 +77,7 @@ export const definitions = {
     default: "/",
     importance: "low",
     group: "Objects",
-    doc: "Stands between folders.",
+    doc: "The separator between folders.",
     check: wrongKeyPart,
   },
   "file.delim": {
@@ -85,7 +85,7 @@ export const definitions = {
     default: "+",
     importance: "low",
     group: "Objects",
-    doc: "Stands between topic, partition and offset.",
+    doc: "The separator between topic, partition and offset.",
     check: wrongKeyPart,
   },
   "filename.offset.zero.pad.width": {
@@ -128,7 +128,7 @@ export const definitions = {
     min: 1,
     importance: "high",
     group: "Rotation",
-    doc: "The most records of an object.",
+    doc: "The maximum number of records in an object.",
   },
   "flush.bytes": {
     type: "int",
@@ -185,9 +185,9 @@ export const rules: SettingRules = {
     "timestamp.*": "Objects are named by topic, partition and offset.",
     "s3.credentials.provider.*": "Java classes cannot be loaded.",
     "s3.compression.level": "gzip always uses its default level.",
-    "s3.ssea.name": "The bucket's own encryption counts.",
-    "s3.sse.*": "The bucket's own encryption counts.",
-    "s3.acl.canned": "The bucket's own settings count.",
+    "s3.ssea.name": "The bucket's encryption settings apply.",
+    "s3.sse.*": "The bucket's encryption settings apply.",
+    "s3.acl.canned": "The bucket's settings apply.",
     "store.kafka.keys": "format.output.fields=key,value writes the keys.",
     "store.kafka.headers": "format.output.fields=value,headers writes the headers.",
   },

@@ -24,7 +24,7 @@ export async function openStore({ config, openObjectStore }: Context): Promise<O
   return { store, prefix: path.flatMap((folder) => (folder === "" ? [] : [`${folder}/`])).join("") };
 }
 
-/** Asks the store for a name that no object has. */
+/** Queries the store for a name that no object has. */
 export async function validateObjectStore(context: Context): Promise<readonly SettingError[]> {
   const setting = context.config.url === undefined ? "s3.bucket.name" : "url";
   try {

@@ -66,7 +66,7 @@ export class MirroredRanges {
 
   readonly #failed = (error: unknown): void => {
     this.#options.logger.warn(
-      `An offset sync is not written, so groups may get more records again: ${reasonOf(error)}`,
+      `An offset sync could not be written, so groups may reprocess more records: ${reasonOf(error)}`,
     );
   };
 }

@@ -30,7 +30,7 @@ export const sslModes = ["disable", "allow", "prefer", "require", "verify-ca", "
 export function addressOfUrl(text: string, defaults: Tls): Address {
   const url = URL.parse(text);
   if (url === null || !/^postgres(ql)?:$/.test(url.protocol)) {
-    throw new Error("url is not like postgres://user:password@host:port/database");
+    throw new Error("url must have the form postgres://user:password@host:port/database");
   }
   // libpq does not read + as a space.
   const parameters = new URLSearchParams(url.search.replaceAll("+", "%2B"));

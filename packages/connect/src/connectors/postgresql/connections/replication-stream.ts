@@ -125,7 +125,7 @@ export class ReplicationStream {
     this.#sendStatus();
   }
 
-  /** PostgreSQL answers with a keepalive. */
+  /** PostgreSQL responds with a keepalive. */
   requestPosition(): void {
     this.#sendStatus({ isReplyRequested: true });
   }

@@ -17,7 +17,7 @@ import { SnapshotVisibility } from "../snapshot-visibility.ts";
 
 /** With more to remember than this, the stream waits until the rows are read. */
 const rememberedBytesMax = 64 * 1024 * 1024;
-/** What an entry of a set takes beside its content. */
+/** What an entry of a set takes besides its content. */
 const entryBytes = 48;
 const earlierMax = 100_000;
 

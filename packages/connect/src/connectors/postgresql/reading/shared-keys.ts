@@ -10,7 +10,7 @@ import type { TableShape } from "../records/table-shape.ts";
 
 /** In a larger transaction, every key counts as shared. */
 const keysBytesMax = 32 * 1024 * 1024;
-/** What an entry of a set takes beside its content. */
+/** What an entry of a set takes besides its content. */
 const entryBytes = 48;
 
 export class SharedKeys {
