@@ -55,7 +55,7 @@ async function plant(context: TestContext, seed: number): Promise<void> {
     const config = { "connector.class": name, unknown: "" };
     for (const setting of Object.keys((await worker.validate(config)).configuration.definitions)) {
       if (setting === "connector.class") continue;
-      const { configuration, errors: errors } = await worker.validate({ ...config, [setting]: "${env:SECRET}" });
+      const { configuration, errors } = await worker.validate({ ...config, [setting]: "${env:SECRET}" });
       search.mustNotBeIn(`${setting} of ${name}`, JSON.stringify(describeValidation(configuration, errors)));
     }
   }

@@ -17,7 +17,7 @@ export async function open(context: ServerContext, options: SqlServerOptions): P
   const { serviceId, endpoint } = options;
   const tls = certificate && (() => certificate.clientTls);
   const registry = await registryOptions(options, siblings.get("registry"), world);
-  const askConnectFor = connectRequesterFactory(options, siblings.get("connect"));
+  const connectRequesterFor = connectRequesterFactory(options, siblings.get("connect"));
   const engine = await openService({
     ...own,
     serviceId,
@@ -28,12 +28,12 @@ export async function open(context: ServerContext, options: SqlServerOptions): P
     logger: world.logger,
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(registry === undefined ? {} : { registry }),
-    ...(askConnectFor === undefined ? {} : { sendToConnect: askConnectFor() }),
+    ...(connectRequesterFor === undefined ? {} : { sendToConnect: connectRequesterFor() }),
   });
   const server = createSqlServer({
     ...http,
     engine,
-    authenticate: sessions && createAuthenticator(engine, sessions, { tls, askConnectFor }),
+    authenticate: sessions && createAuthenticator(engine, sessions, { tls, connectRequesterFor }),
   });
   return {
     listen: (address) => listenAt(server, address),

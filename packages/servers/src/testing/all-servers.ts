@@ -90,9 +90,9 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
 
   const stateDirectory = join(folder, "sql");
   const engine = stack.use(await openService({ ...own, stateDirectory, readRules }));
-  const askConnectFor = connectRequesterFactory({ connect });
+  const connectRequesterFor = connectRequesterFactory({ connect });
   await serve("sql", () =>
-    createSqlServer({ engine, authenticate: sqlAuthenticator(engine, sessions, { tls: undefined, askConnectFor }) }),
+    createSqlServer({ engine, authenticate: sqlAuthenticator(engine, sessions, { tls: undefined, connectRequesterFor }) }),
   );
 
   await serve("console", () =>

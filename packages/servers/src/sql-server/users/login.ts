@@ -19,22 +19,22 @@ export type Authenticator = (request: FastifyRequest) => Promise<SqlSession>;
 
 export interface UpstreamOptions {
   readonly tls: SqlRequestOptions["tls"];
-  readonly askConnectFor?: ConnectRequesterFactory | undefined;
+  readonly connectRequesterFor?: ConnectRequesterFactory | undefined;
 }
 
 export function createAuthenticator(
   service: SqlService,
   sessions: UserSessions,
-  { tls, askConnectFor }: UpstreamOptions,
+  { tls, connectRequesterFor }: UpstreamOptions,
 ): Authenticator {
   const engines = new WeakMap<User, SqlService>();
   const engineOf = ({ user, credentials, forwardedFor }: RequestSession, authorization: string): SqlService => {
     const known = engines.get(user);
     if (known !== undefined) return known;
     const { name, kafka, ended } = user;
-    const askConnect = askConnectFor?.({ credentials, permissions: permissionsOf(name, kafka) });
-    const askServer = createSqlRequester({ authorization, forwardedFor, tls });
-    const engine = service.as({ principal: `User:${name}`, kafka }, askServer, askConnect);
+    const sendToConnect = connectRequesterFor?.({ credentials, permissions: permissionsOf(name, kafka) });
+    const forwardQuery = createSqlRequester({ authorization, forwardedFor, tls });
+    const engine = service.as({ principal: `User:${name}`, kafka }, forwardQuery, sendToConnect);
     ended.addEventListener("abort", () => void engine[Symbol.asyncDispose]());
     engines.set(user, engine);
     return engine;
