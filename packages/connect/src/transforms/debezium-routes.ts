@@ -10,7 +10,12 @@ export const byLogicalTable = transformPlugin({
   names: ["route", "io.debezium.transforms.ByLogicalTableRouter"],
   doc: "Routes the changes of several tables to one topic.",
   config: {
-    "topic.regex": { type: "string", importance: "low", doc: "A regular expression for the whole topic name.", check: patternError },
+    "topic.regex": {
+      type: "string",
+      importance: "low",
+      doc: "A regular expression for the whole topic name.",
+      check: patternError,
+    },
     "topic.replacement": { type: "string", importance: "low", doc: "The new topic; $1 is the first group." },
     "key.enforce.uniqueness": {
       type: "boolean",
@@ -77,9 +82,24 @@ export const outbox = transformPlugin({
   doc: "Turns the rows of an outbox table into events, with a topic for each aggregate type.",
   config: {
     "table.field.event.id": { type: "string", default: "id", importance: "low", doc: "The column for the header id." },
-    "table.field.event.key": { type: "string", default: "aggregateid", importance: "low", doc: "The column for the record key." },
-    "table.field.event.payload": { type: "string", default: "payload", importance: "low", doc: "The column for the record value." },
-    "table.field.event.timestamp": { type: "string", default: "", importance: "low", doc: "The column for the record timestamp." },
+    "table.field.event.key": {
+      type: "string",
+      default: "aggregateid",
+      importance: "low",
+      doc: "The column for the record key.",
+    },
+    "table.field.event.payload": {
+      type: "string",
+      default: "payload",
+      importance: "low",
+      doc: "The column for the record value.",
+    },
+    "table.field.event.timestamp": {
+      type: "string",
+      default: "",
+      importance: "low",
+      doc: "The column for the record timestamp.",
+    },
     "table.fields.additional.placement": {
       type: "list",
       default: [],
@@ -100,7 +120,12 @@ export const outbox = transformPlugin({
       importance: "low",
       doc: "fatal: the task stops when a row is updated; otherwise updates are skipped.",
     },
-    "route.by.field": { type: "string", default: "aggregatetype", importance: "low", doc: "The column that selects the topic." },
+    "route.by.field": {
+      type: "string",
+      default: "aggregatetype",
+      importance: "low",
+      doc: "The column that selects the topic.",
+    },
     "route.topic.regex": {
       type: "string",
       default: "(?<routedByValue>.*)",

@@ -57,7 +57,12 @@ export const unwrap = transformPlugin({
       importance: "medium",
       doc: "What is left of a deletion: nothing, a tombstone, or the old row with __deleted=true. tombstone without it.",
     },
-    "drop.tombstones": { type: "boolean", default: true, importance: "low", doc: "A setting of older Debezium versions." },
+    "drop.tombstones": {
+      type: "boolean",
+      default: true,
+      importance: "low",
+      doc: "A setting of older Debezium versions.",
+    },
     "delete.handling.mode": {
       type: "string",
       optional: true,

@@ -182,7 +182,9 @@ const flatten = transformPlugin({
   names: ["Flatten", `${kafkaTransforms}Flatten`],
   doc: "Turns nested fields into top-level fields with joined names.",
   hasSides: true,
-  config: { delimiter: { type: "string", default: ".", importance: "medium", doc: "The delimiter between the names." } },
+  config: {
+    delimiter: { type: "string", default: ".", importance: "medium", doc: "The delimiter between the names." },
+  },
   create({ delimiter }, side) {
     const schemas = new ChangedSchemas();
     const flatFields = (schema: Schema, prefix: string, isOptional: boolean): SchemaField[] =>

@@ -13,7 +13,12 @@ export const maskField: TransformPlugin = transformPlugin({
   hasSides: true,
   config: {
     fields: { type: "list", importance: "high", doc: "The fields to mask." },
-    replacement: { type: "string", optional: true, importance: "low", doc: "The replacement, instead of an empty value." },
+    replacement: {
+      type: "string",
+      optional: true,
+      importance: "low",
+      doc: "The replacement, instead of an empty value.",
+    },
     ...nullSetting,
   },
   create: ({ fields, replacement, "replace.null.with.default": replacesNull }, side) => {

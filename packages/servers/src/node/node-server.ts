@@ -7,7 +7,7 @@ import type { Socket } from "node:net";
 import type { Node } from "@samsa/broker";
 import type { ServerDescription, ServerState } from "@samsa/client/connections";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
-import { type World, sleep } from "@samsa/env";
+import { sleep, type World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { type Attachment, addressKeys, type ServerAccess } from "../definition/define-server.ts";
 import type { FailureMessage, ListeningMessage, SetupMessage, SiblingUrls } from "../definition/messages.ts";

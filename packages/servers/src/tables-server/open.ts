@@ -26,7 +26,8 @@ export async function open(
     ...{ world, kafka, commitIntervalMs, logDirectories },
     versionsOf: catalog === undefined ? openLocation(location, world) : openCatalog(catalog, world),
     values: registry ? valuesAt(registry, world) : clusterValues(kafka, own, world),
-    committed: ({ topicId }, offsets) => node.send({ kind: "table written", topicId, offsets } satisfies MessageFromTables),
+    committed: ({ topicId }, offsets) =>
+      node.send({ kind: "table written", topicId, offsets } satisfies MessageFromTables),
   });
   // The catalog must know the tables before it listens.
   await new Promise<void>((resolve) => {

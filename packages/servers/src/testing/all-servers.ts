@@ -92,7 +92,10 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   const engine = stack.use(await openService({ ...own, stateDirectory, readRules }));
   const connectRequesterFor = connectRequesterFactory({ connect });
   await serve("sql", () =>
-    createSqlServer({ engine, authenticate: sqlAuthenticator(engine, sessions, { tls: undefined, connectRequesterFor }) }),
+    createSqlServer({
+      engine,
+      authenticate: sqlAuthenticator(engine, sessions, { tls: undefined, connectRequesterFor }),
+    }),
   );
 
   await serve("console", () =>

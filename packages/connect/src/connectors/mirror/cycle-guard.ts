@@ -90,7 +90,8 @@ export class MirrorCycleGuard {
   async end(): Promise<void> {
     this.#hasEnded = true;
     this.#heartbeats.close();
-    const warn = (error: unknown): void => this.#options.logger.warn(`A heartbeat could not be written: ${reasonOf(error)}`);
+    const warn = (error: unknown): void =>
+      this.#options.logger.warn(`A heartbeat could not be written: ${reasonOf(error)}`);
     await this.#write([]).catch(warn);
     await this.#producer.close().catch(warn);
   }

@@ -167,7 +167,8 @@ class SearchWriter {
       }
     }
     for (let attempt = 0; due.length > 0; attempt++) {
-      if (attempt === overwritesMax) throw new Error(`The document ${due[0]?.name} has repeated version conflicts with other writers.`);
+      if (attempt === overwritesMax)
+        throw new Error(`The document ${due[0]?.name} has repeated version conflicts with other writers.`);
       due = Array.from(await this.#send(due), ([write, version]) => ({ ...write, version: version + 1 }));
     }
   }

@@ -127,7 +127,8 @@ export const definitions = {
     importance: "medium",
     group: "Replication",
     doc: "Name of the replication slot. Each connector of a database needs its own.",
-    check: (value: string) => (/^[a-z0-9_]{1,63}$/.test(value) ? undefined : "must contain only lowercase letters, digits and _"),
+    check: (value: string) =>
+      /^[a-z0-9_]{1,63}$/.test(value) ? undefined : "must contain only lowercase letters, digits and _",
   },
   "publication.name": {
     type: "string",
