@@ -56,7 +56,10 @@ function jsonOf({ schema, value }: SinkRecord["value"]): unknown {
 function tableOf(rows: readonly string[]): string {
   const all = rows.map((row) => parseExactJson(row) as Fields);
   const columns = [...new Set(all.flatMap((row) => Object.keys(row)))];
-  return stringify([columns.map(escapeCsvFormula), ...all.map((row) => columns.map((column) => cellOf(fieldOf(row, column))))]);
+  return stringify([
+    columns.map(escapeCsvFormula),
+    ...all.map((row) => columns.map((column) => cellOf(fieldOf(row, column)))),
+  ]);
 }
 
 function cellOf(value: unknown): string {

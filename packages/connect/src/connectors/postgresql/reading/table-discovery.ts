@@ -38,9 +38,9 @@ import {
   type AlterationChecks,
   alterationOf,
   type CurrentState,
-  removedTableFingerprint,
-  isKeyRedefined,
   fingerprintOf,
+  isKeyRedefined,
+  removedTableFingerprint,
   type TableFingerprint,
 } from "./table-fingerprints.ts";
 
@@ -164,7 +164,7 @@ export class TableDiscovery {
   }
 
   /** A truncate record has no key, so a compacted topic refuses it, and it has no order with rows in other partitions. */
-  async #canTruncate(table: TableName, { key, customKey = [] }: TableMark): Promise<boolean> {
+  async #canTruncate(table: TableName, { key, customKey = [] }: TableFingerprint): Promise<boolean> {
     if (key.length + customKey.length === 0) return true;
     const { kafka, config, name } = this.#context;
     const topic = topicName(`${topicPrefix(config, name)}.${tableText(table)}`);

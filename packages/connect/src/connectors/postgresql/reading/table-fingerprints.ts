@@ -64,7 +64,7 @@ function columnMark({ position, name, typeId, typeModifier, isFilled, version }:
   return [position, name, typeId, typeModifier, isFilled ? null : version];
 }
 
-function hasNewFiles(earlier: TableMark, table: TableState): boolean {
+function hasNewFiles(earlier: TableFingerprint, table: TableState): boolean {
   const files = new Map(earlier.partitions);
   return (
     table.fileId !== earlier.fileId || table.partitions.some(({ id, fileId }) => (files.get(id) ?? fileId) !== fileId)
@@ -75,13 +75,17 @@ function hasNewFiles(earlier: TableMark, table: TableState): boolean {
 const textTypeIds: ReadonlySet<number> = new Set([25, 1043]);
 
 /** Whether the records of existing rows may get other key bytes. `customKey`: the columns in `message.key.columns`. */
-export function isKeyRedefined(earlier: TableMark, current: CurrentState, customKey: readonly string[]): boolean {
-  const keyOf = ({ columns, key }: TableMark, custom: readonly string[]): readonly ColumnMark[] => {
+export function isKeyRedefined(
+  earlier: TableFingerprint,
+  current: CurrentState,
+  customKey: readonly string[],
+): boolean {
+  const keyOf = ({ columns, key }: TableFingerprint, custom: readonly string[]): readonly ColumnMark[] => {
     const chosen = custom.flatMap((wanted) => columns.filter(([, name]) => name === wanted));
     return chosen.length > 0 ? chosen : columns.filter(([position]) => key.includes(position));
   };
   const before = keyOf(earlier, earlier.customKey ?? customKey);
-  const now = keyOf(markOf(current, earlier), customKey);
+  const now = keyOf(fingerprintOf(current, earlier), customKey);
   const isRewritten = hasNewFiles(earlier, current.table);
   const isSame = ([position, name, typeId, typeModifier, version]: ColumnMark, index: number): boolean => {
     const [oldPosition, oldName, oldType = 0, oldModifier, oldVersion] = before[index] ?? [];
