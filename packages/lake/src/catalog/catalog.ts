@@ -6,7 +6,8 @@ import { messageOf } from "@samsa/env";
 import { parseJson, printJson } from "@samsa/values";
 import { nestedFieldCount } from "../columns/nested-evolution.ts";
 import { LakeError } from "../lake-error.ts";
-import { missingRequiredColumns } from "../latest/required-columns.ts";
+import { lacksKeyColumn } from "../latest/required-columns.ts";
+import { rolledBackColumns } from "../table/replaced-columns.ts";
 import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 import { applyUpdates, type CommitRequirement, checkRequirements, type MetadataUpdate } from "../table/updates.ts";
@@ -142,12 +143,17 @@ function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[
   const hasSnapshot = currentSnapshot(changed) !== undefined || changed.snapshots.length === 0;
   if (!hasSchema || !hasSnapshot)
     throw new LakeError("refused", "The table would have no current schema or no current snapshot.");
-  const missingBefore = missingRequiredColumns(metadata);
-  const dropped = missingRequiredColumns(changed).find((name) => !missingBefore.includes(name));
-  if (dropped !== undefined)
+  const before = rolledBackColumns(metadata);
+  const rolledBack = rolledBackColumns(changed).find((name) => !before.includes(name));
+  if (rolledBack !== undefined)
     throw new LakeError(
       "refused",
-      `The column ${dropped} cannot be dropped: the table needs it to find the latest row of each key.`,
+      `The column ${rolledBack} would be NULL: the snapshot is from before the column got a wider type. Choose a later snapshot, or drop the column first.`,
+    );
+  if (lacksKeyColumn(changed) && !lacksKeyColumn(metadata))
+    throw new LakeError(
+      "refused",
+      "The column kafka_key cannot be dropped: the table needs it to find the latest row of each key.",
     );
   return changed;
 }

@@ -4,7 +4,7 @@
  */
 import { type FileMetaData, parquetMetadata, parquetSchema, type SchemaTree } from "hyparquet";
 import { getMaxDefinitionLevel, getMaxRepetitionLevel } from "hyparquet/src/schema.js";
-import { type Cell, type Column, type ColumnType, childrenOf } from "../columns/column.ts";
+import { type Cell, type Column, type ColumnType, childrenOf, isRecordColumn } from "../columns/column.ts";
 import { LeafReader } from "./leaf-reader.ts";
 import { type ByteCount, cellBytes } from "./leaf-writer.ts";
 import { rowGroupRows } from "./parquet-file.ts";
@@ -64,8 +64,11 @@ class CellReaders {
   of(columns: readonly Column[]): readonly ReadCell[] {
     const root = parquetSchema(this.#footer);
     const byId = new Map(root.children.map((child) => [child.element.field_id, child]));
-    return columns.map(({ id, type }) => {
-      const node = byId.get(id);
+    // Files that an engine has imported have no ids. They are never written again, but their keys must be found.
+    const imported = root.children.filter(({ element }) => element.field_id === undefined);
+    return columns.map((column) => {
+      const { id, name, type } = column;
+      const node = byId.get(id) ?? imported.find(({ element }) => element.name === name && isRecordColumn(column));
       if (node !== undefined) return this.#reader([root, node], type);
       return () => {
         this.#part.bytes += cellBytes;

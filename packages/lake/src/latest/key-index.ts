@@ -134,7 +134,8 @@ export class KeyIndex {
         if (key === null) continue;
         hasKeys = true;
         read.partitions[position] = Number(partitions[row]);
-        read.timestampsMs[position] = time === null ? -1 : Number(time) / 1000;
+        // Without the partition, timestamps must not overrule the order of offsets.
+        read.timestampsMs[position] = time === null || partitions[row] === null ? -1 : Number(time) / 1000;
         read.unfit[position] = unfit[row] === null ? 0 : 1;
         if (file.deleted[position] === 0) this.#locations.set(String(key), file.number * rowsPerFileMax + position);
       }

@@ -1,18 +1,74 @@
 /** Other engines change the schema or the snapshots of a table while Samsa writes it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
+import { printJson } from "@samsa/values";
+import { parquetWriteBuffer } from "hyparquet-writer";
 import { Catalog } from "../catalog/catalog.ts";
 import type { Column, StructColumnType } from "../columns/column.ts";
+import { mergeFiles } from "../maintenance/merge-files.ts";
+import { addedEntry } from "../table/data-files.ts";
+import { currentManifests } from "../table/live-files.ts";
+import { rolledBackColumns } from "../table/replaced-columns.ts";
+import { storeDeletes } from "../table/row-deletes.ts";
+import { type NewSnapshot, snapshotChange } from "../table/snapshot-changes.ts";
 import { StoredVersions } from "../table/stored-versions.ts";
 import { currentSchema, currentSnapshot } from "../table/table-metadata.ts";
-import type { MetadataUpdate } from "../table/updates.ts";
+import { applyUpdates, type MetadataUpdate } from "../table/updates.ts";
 import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
+import { tableWarningsOf } from "../topics/commit-warnings.ts";
 
 const record = (key: string, n: number, partition = 0) => ({ key, value: `{"n":${n}}`, partition });
 
 async function commit(table: MemoryTable, updates: readonly MetadataUpdate[]): Promise<void> {
   const versions = new StoredVersions(table.store.warehouse, memoryTopic);
   await versions.commit((await versions.load()) ?? assert.fail(), { updates, nowMs: 1 });
+}
+
+function commitInCatalog(table: MemoryTable, updates: readonly MetadataUpdate[]): Promise<unknown> {
+  const versions = new StoredVersions(table.store.warehouse, memoryTopic);
+  const tables = { topicOf: () => memoryTopic, writerOf: () => ({ versions }), load: () => versions.load() };
+  const request = { method: "POST", path: ["namespaces", "kafka", "tables", memoryTopic] };
+  return new Catalog(tables as never, () => 1).handle(
+    { ...request, query: new URLSearchParams(), body: printJson({ updates }) },
+    { require: async () => {} } as never,
+  );
+}
+
+const { random, clock } = createSimulation({ seed: 2 }).world("engine");
+
+async function commitFiles(table: MemoryTable, files: Pick<NewSnapshot, "entries" | "deletes">): Promise<void> {
+  const metadata = await table.metadata();
+  const snapshot = { ...files, operation: "overwrite", schema: currentSchema(metadata), nowMs: 1 } as const;
+  await commit(table, (await snapshotChange({ warehouse: table.store.warehouse, random }, metadata, snapshot)).updates);
+}
+
+/** Returns the updates that make the table's present snapshot the current one again. */
+async function rollback(table: MemoryTable): Promise<readonly MetadataUpdate[]> {
+  const { "snapshot-id": id } = currentSnapshot(await table.metadata()) ?? assert.fail();
+  return [{ action: "set-snapshot-ref", "ref-name": "main", type: "branch", "snapshot-id": id }];
+}
+
+/** Like `add_files` of Spark and pyiceberg: the file has no field ids, and a property maps its names to them. */
+async function importRow(table: MemoryTable, key: string): Promise<string> {
+  const metadata = await table.metadata();
+  const columnData = [
+    { name: "n", data: [100n] },
+    { name: "kafka_key", data: [key] },
+  ];
+  const bytes = Buffer.from(parquetWriteBuffer({ columnData }));
+  const path = `${metadata.location}/data/imported.parquet`;
+  await table.store.warehouse.write(path, bytes);
+  const mapping = currentSchema(metadata).fields.map(({ id, name }) => ({ "field-id": id, names: [name] }));
+  await commit(table, [{ action: "set-properties", updates: { "schema.name-mapping.default": printJson(mapping) } }]);
+  const file = { content: 0, file_path: path, file_format: "PARQUET", partition: {}, record_count: 1 };
+  await commitFiles(table, { entries: [addedEntry({ ...file, file_size_in_bytes: bytes.length })] });
+  return path;
+}
+
+async function filePaths(table: MemoryTable): Promise<readonly string[]> {
+  const manifests = await currentManifests(table.store.warehouse, await table.metadata());
+  return manifests.flatMap(({ entries }) => entries.map(({ data_file }) => data_file.file_path));
 }
 
 async function schemaChange(
@@ -72,32 +128,92 @@ test("the key index reads no data file twice while snapshots follow each other",
   assert.equal(read.length, 3);
 });
 
-for (const [name, partition, isNeeded] of [
-  ["kafka_key", 0, true],
-  ["kafka_partition", 1, true],
-  ["kafka_timestamp", 1, true],
-  ["kafka_partition", 0, false],
-  ["kafka_offset", 1, false],
-] as const)
-  test(`dropping ${name} from a latest-row table of ${partition + 1} partitions is ${isNeeded ? "refused" : "harmless"}`, async () => {
-    const table = new MemoryTable({ isLatest: true });
-    await table.send(record("a", 1, partition));
-    const updates = await drop(table, name);
-    const versions = new StoredVersions(table.store.warehouse, memoryTopic);
-    const tables = { topicOf: () => memoryTopic, writerOf: () => ({ versions }), load: () => versions.load() };
-    const request = { method: "POST", path: ["namespaces", "kafka", "tables", memoryTopic] };
-    const dropped = new Catalog(tables as never, () => 1).handle(
-      { ...request, query: new URLSearchParams(), body: JSON.stringify({ updates }) },
-      { require: async () => {} } as never,
-    );
-    if (isNeeded) {
-      await assert.rejects(dropped, new RegExp(`${name} cannot be dropped`));
-      // Another catalog allows it.
-      await commit(table, updates);
-      await assert.rejects(table.send(record("a", 2, partition)), new RegExp(`${name}.*samsa tables rebuild orders`));
-    } else {
-      await dropped;
-      await table.send(record("a", 2, partition));
-    }
-    assert.deepEqual(await table.rows(), [{ n: isNeeded ? 1 : 2 }]);
+test("a latest-row table refuses to drop kafka_key, and stops if another catalog drops it", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(record("a", 1));
+  const updates = await drop(table, "kafka_key");
+  await assert.rejects(commitInCatalog(table, updates), /kafka_key cannot be dropped/);
+  await commit(table, updates);
+  await assert.rejects(table.send(record("a", 2)), /kafka_key.*samsa tables rebuild orders/);
+  assert.deepEqual(await table.rows(), [{ n: 1 }]);
+});
+
+for (const name of ["kafka_partition", "kafka_timestamp"])
+  for (const partition of [0, 1])
+    test(`a latest-row table of ${partition + 1} partitions without ${name} applies records in the order of offsets`, async () => {
+      const table = new MemoryTable({ isLatest: true });
+      await table.send(record("a", 1, partition));
+      await commitInCatalog(table, await drop(table, name));
+      for (const n of [2, 3]) await table.send({ ...record("a", n, partition), timestamp: 1000 - n });
+      assert.deepEqual(await table.rows(), [{ n: 3 }]);
+      assert.equal(
+        tableWarningsOf(await table.metadata())
+          .join()
+          .includes(name),
+        partition > 0,
+      );
+      const truncated = table.send({
+        value: '{"op":"t","source":{"connector":"postgresql"},"before":null,"after":null}',
+      });
+      if (partition > 0) await assert.rejects(truncated, new RegExp(`${name}.*truncate record`));
+      else await truncated;
+      assert.equal((await table.rows()).length, partition);
+    });
+
+test("merging and widening leave an imported file without field ids in the table", async () => {
+  const table = new MemoryTable();
+  for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
+  const path = await importRow(table, "b");
+  const merged = await table.merge();
+  await table.send(record("a", 0.5));
+  assert.ok((await filePaths(table)).includes(path));
+  assert.equal(merged, 4);
+});
+
+test("a record replaces the row of its key in an imported file without field ids", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(record("a", 1));
+  await importRow(table, "b");
+  await table.send(record("b", 2));
+  assert.deepEqual(await table.rows(), [{ n: 1 }, { n: 2 }]);
+});
+
+test("a rollback to the earlier type of a rewritten column is refused, and stops the table in another catalog", async () => {
+  const table = new MemoryTable();
+  await table.send('{"other":1}');
+  const withoutColumn = await rollback(table);
+  await table.send(record("a", 1));
+  const narrow = await rollback(table);
+  await table.send(record("b", 0.5));
+  const wide = await rollback(table);
+  await table.send(record("c", 2));
+  await assert.rejects(commitInCatalog(table, narrow), /column n would be NULL/);
+  // Earlier releases have not recorded the rewrite.
+  const metadata = await table.metadata();
+  assert.deepEqual(rolledBackColumns(applyUpdates({ ...metadata, properties: {} }, narrow, 1)), ["n"]);
+  assert.deepEqual(rolledBackColumns({ ...metadata, properties: {} }), []);
+  await commitInCatalog(table, withoutColumn);
+  await commit(table, narrow);
+  await commitFiles(table, { entries: [] });
+  assert.match(tableWarningsOf(await table.metadata()).join(), /column n is NULL/);
+  await assert.rejects(table.send(record("d", 3)), /column n is NULL/);
+  await commitInCatalog(table, wide);
+  await table.send();
+  assert.deepEqual(await table.rows(), [{ other: 1 }, { n: 1 }, { n: 0.5 }, { n: 3 }]);
+});
+
+test("a merge keeps the rows that a rollback restores while it runs", async () => {
+  const table = new MemoryTable();
+  for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
+  const undo = await rollback(table);
+  const { warehouse } = table.store;
+  const deleted = new Map([[(await filePaths(table))[0] ?? "", new Set([0])]]);
+  const deletes = [await storeDeletes({ warehouse, random }, (await table.metadata()).location, deleted, 1)];
+  await commitFiles(table, { entries: [], deletes });
+  await mergeFiles({
+    ...{ warehouse, random, versions: new StoredVersions(warehouse, memoryTopic) },
+    clock: { ...clock, nowMs: () => 1, defer: (next) => next() },
+    exclusively: (work) => commit(table, undo).then(work),
   });
+  assert.equal((await table.rows()).length, 4);
+});

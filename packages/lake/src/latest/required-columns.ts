@@ -4,11 +4,16 @@ import { currentSchema, hasLatestRows, offsetsOf, type TableMetadata } from "../
 
 const [partitionColumn, , timestampColumn, keyColumn] = recordColumns;
 
-/** Returns their original names. Partitions and timestamps only order the records of different partitions. */
-export function missingRequiredColumns(metadata: TableMetadata): readonly string[] {
-  if (!hasLatestRows(metadata)) return [];
-  const hasSeveralPartitions = [...offsetsOf(metadata).keys()].some((partition) => partition > 0);
-  const required = hasSeveralPartitions ? [keyColumn, partitionColumn, timestampColumn] : [keyColumn];
-  const { fields } = currentSchema(metadata);
-  return required.filter(({ id }) => !fields.some((column) => column.id === id)).map(({ name }) => name);
+export function lacksKeyColumn(metadata: TableMetadata): boolean {
+  return hasLatestRows(metadata) && !hasColumn(metadata, keyColumn.id);
+}
+
+/** Returns the original name of a dropped column that orders the records of different partitions. */
+export function missingOrderColumn(metadata: TableMetadata): string | undefined {
+  if (!hasLatestRows(metadata) || ![...offsetsOf(metadata).keys()].some((partition) => partition > 0)) return undefined;
+  return [partitionColumn, timestampColumn].find(({ id }) => !hasColumn(metadata, id))?.name;
+}
+
+function hasColumn(metadata: TableMetadata, id: number): boolean {
+  return currentSchema(metadata).fields.some((column) => column.id === id);
 }

@@ -145,7 +145,7 @@ function sizeOf({ data_file }: ManifestEntry): number {
   return Math.max(data_file.file_size_in_bytes, data_file.record_count * rowBytesMin);
 }
 
-/** Resolves to false if the files are not all in the table any more. */
+/** Resolves to false if the files are not all in the table any more, or have more rows again. */
 async function replaceFiles(
   { warehouse, versions, random, clock }: MergeOptions,
   { moved, added }: MergedFiles,
@@ -159,6 +159,9 @@ async function replaceFiles(
   const ofData = manifests.filter((each) => !isDeleteManifest(each));
   const files = ofData.flatMap(({ entries }) => entries);
   if (deleted === undefined || files.filter(isGone).length !== moved.size) return false;
+  // A rollback can have restored rows that the merged file lacks.
+  for (const [path, positions] of moved)
+    if (positions.some((position, row) => position < 0 && deleted.get(path)?.has(row) !== true)) return false;
   const rewritten = ofData.filter((each) => each.entries.length < manifestFilesMin || each.entries.some(isGone));
   const replaced = new Set(
     [...rewritten, ...manifests.filter(isDeleteManifest)].map((each) => each.manifest.manifest_path),

@@ -15,6 +15,7 @@ import { ParquetFile } from "../files/parquet-file.ts";
 import type { TableAccess } from "../table/append-rows.ts";
 import { addedEntry, storeDataFile } from "../table/data-files.ts";
 import { currentManifests, deletedRows, isDeleteManifest, isRewritable, liveRows } from "../table/live-files.ts";
+import { replacementProperties } from "../table/replaced-columns.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
 import { currentSchema, currentSnapshot, nextSchemaId, type TypeMappingVersion } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
@@ -115,6 +116,7 @@ export async function widenColumns(
     { action: "add-schema", schema, "last-column-id": lastId },
     { action: "set-current-schema", "schema-id": -1 },
     ...change.updates,
+    { action: "set-properties", updates: replacementProperties(metadata, columns) },
   ] as const;
   await versions.commit(version, { requirements: change.requirements, updates, nowMs });
   return unfit;

@@ -86,8 +86,10 @@ export function isDeleteManifest({ manifest }: ListedManifest): boolean {
 /** Returns a test for data files whose rows can be written again without a loss. */
 export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) => boolean {
   const unsupported = new Set(idsOf(currentSchema(metadata).fields.filter((column) => !isSupported(column))));
+  // Imported files have no field ids, and can have other units of time. Engines set this property when they import one.
+  const readsForeignFiles = unsupported.size === 0 && metadata.properties["schema.name-mapping.default"] === undefined;
   return ({ data_file: { file_path: path, file_format: format, column_sizes: sizes } }) => {
-    if (fileCreationMs(path) === undefined) return unsupported.size === 0 && format.toUpperCase() === "PARQUET";
+    if (fileCreationMs(path) === undefined) return readsForeignFiles && format.toUpperCase() === "PARQUET";
     // A nested column can have become unsupported after Samsa wrote it. Files without sizes have no nested columns.
     return !sizes?.some(({ key }) => unsupported.has(key));
   };

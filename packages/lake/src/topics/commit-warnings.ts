@@ -2,7 +2,9 @@
 import { isNested, mapMembers, type Type } from "@samsa/values";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { declaredTypes } from "../columns/schema-evolution.ts";
+import { missingOrderColumn } from "../latest/required-columns.ts";
 import { isTruncated, truncationsIn } from "../latest/truncations.ts";
+import { rollbackProblem } from "../table/replaced-columns.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 
 /** A JSON list of the columns with times whose source has nanoseconds. */
@@ -56,10 +58,15 @@ function hasNanoseconds(type: Type, seen = new Set<Type>()): boolean {
   return found;
 }
 
-export function tableWarningsOf({ properties }: TableMetadata): readonly string[] {
+export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
+  const { properties } = metadata;
+  const missing = missingOrderColumn(metadata);
   const { [cutProperty]: cut, [unappliedProperty]: unapplied, [truncationProperty]: truncatedMs } = properties;
   const [firstKey, laterKey] = JSON.parse(properties[keyFormsProperty] ?? "[]") as readonly string[];
   return [
+    rollbackProblem(metadata),
+    missing &&
+      `The column ${missing} was dropped. If a key has records in several partitions, an older one can replace a newer one. A truncate record stops the table.`,
     laterKey &&
       `The records' key has changed from ${firstKey} to ${laterKey}. New records do not replace or delete rows with the earlier key, so rows can be in the table twice. When the source has sent all rows again, delete those with the earlier kafka_key in an engine.`,
     cut && `Times are cut from nanoseconds to microseconds in: ${(JSON.parse(cut) as string[]).join(", ")}.`,

@@ -8,11 +8,12 @@ import { LakeError } from "../lake-error.ts";
 import { DeletionOrder } from "../latest/deletion-order.ts";
 import { KeyIndex } from "../latest/key-index.ts";
 import { type LatestRecords, latestRecords } from "../latest/latest-records.ts";
-import { missingRequiredColumns } from "../latest/required-columns.ts";
+import { lacksKeyColumn, missingOrderColumn } from "../latest/required-columns.ts";
 import { isTruncated, truncationsIn, withTruncatedRows } from "../latest/truncations.ts";
 import { withUnchangedValues } from "../latest/unchanged-values.ts";
 import { widenColumns, widerTypes } from "../maintenance/widen-columns.ts";
 import { appendRows } from "../table/append-rows.ts";
+import { rollbackProblem } from "../table/replaced-columns.ts";
 import { currentSchema, hasLatestRows, type TableMetadata, typeMappingVersionOf } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
 import { RecordDecoder } from "../values/record-decoder.ts";
@@ -76,6 +77,8 @@ export class RecordAppender {
   async append(version: TableVersion, progress: TableProgress): Promise<TableVersion | undefined> {
     const { name, versions, reader, values, random, clock, logger, listedColumns } = this.#options;
     const { metadata } = version;
+    const problem = rollbackProblem(metadata);
+    if (problem !== undefined) throw new LakeError("refused", problem);
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
     const { records: all, offsets, scanned } = await this.#read(metadata, progress, listed);
     const positions = new Map(progress.moved);
@@ -120,12 +123,7 @@ export class RecordAppender {
       const scanner = new RowScanner(currentSchema(metadata).fields, { mapping, listed, isPlain });
       return { ...(await reader.read(behind, { decoder, scan: scanner.add.bind(scanner) })), scanned: scanner.file };
     }
-    const [missing] = missingRequiredColumns(metadata);
-    if (missing !== undefined)
-      throw new LakeError(
-        "refused",
-        `The column ${missing} was dropped from the table ${name}, which needs it to find the latest row of each key. samsa tables rebuild ${name} fills the table again, with only the records that the topic still has.`,
-      );
+    if (lacksKeyColumn(metadata)) throw droppedColumnError(name, "kafka_key", "find the latest row of each key");
     await this.#keys.follow(metadata);
     for (;;) {
       const from = this.#deletions.readable(behind);
@@ -144,6 +142,8 @@ export class RecordAppender {
   async #latest(metadata: TableMetadata, all: readonly DecodedRecord[]): Promise<LatestRecords> {
     if (!hasLatestRows(metadata)) return { records: all, deleted: new Map(), unfitDeleted: 0 };
     const truncations = truncationsIn(all);
+    const missing = truncations.length === 0 ? undefined : missingOrderColumn(metadata);
+    if (missing !== undefined) throw droppedColumnError(this.#options.name, missing, "apply a truncate record");
     const later = all.filter((record) => !isTruncated(truncations, record));
     const table = { warehouse: this.#options.versions.warehouse, metadata };
     return withTruncatedRows(table, latestRecords(this.#keys, metadata, later), truncations);
@@ -164,4 +164,11 @@ export class RecordAppender {
       this.#refusedTypes.add(`${types.get(name)} ${name}`);
     return true;
   }
+}
+
+function droppedColumnError(table: string, column: string, purpose: string): LakeError {
+  return new LakeError(
+    "refused",
+    `The column ${column} was dropped from the table ${table}, which needs it to ${purpose}. samsa tables rebuild ${table} fills the table again, with only the records that the topic still has.`,
+  );
 }
