@@ -12,7 +12,7 @@ const program = await commandLine(() => true);
 
 /** The first pattern that matches a file says which commands print its messages. */
 const printers: readonly (readonly [files: RegExp, commands: readonly string[]])[] = [
-  [/web-gateway\/(command|run-alone)/, ["gateway"]],
+  [/web-gateway\/(command|run-standalone)/, ["gateway"]],
   [/console\/(command|clusters-file)/, ["console"]],
   [/registry-server\/(command|open)/, ["registry"]],
   [/sql-server\/command/, ["sql server"]],
