@@ -14,7 +14,9 @@ import {
   type ConverterPlugin,
   converters,
   headerConverters,
+  jsonConverter,
   plainConverter,
+  plainConverterPlugin,
   simpleHeaderConverter,
 } from "../converters/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
@@ -47,6 +49,8 @@ export interface ConnectorConfiguration {
   /** The connector's own settings. */
   readonly own: Settings<SettingDefinitions>;
   readonly converters: Converters;
+  /** Equal for two key converters if they write a struct alike. */
+  readonly keyFormat: string;
   readonly transform: Transform;
   /** The settings of topics that a source creates. */
   readonly newTopicConfigs: StringMap;
@@ -135,6 +139,7 @@ export async function readConfiguration(
     framework: framework.values,
     own: own.values,
     converters: made,
+    keyFormat: formatOf(given.texts["key.converter"] ?? defaults["key.converter"], made.key),
     transform: chain.apply,
     newTopicConfigs: newTopics.configs,
     errors: onceEach(errors.map(({ setting, message }) => ({ setting: shown(setting), message: hide(message) }))),
@@ -142,6 +147,12 @@ export async function readConfiguration(
     hide,
     definitions: Object.fromEntries(Object.entries(definitions).map(([setting, each]) => [shown(setting), each])),
   };
+}
+
+function formatOf(written: string | undefined, { structs }: Converter): string {
+  const plugin = findPlugin(converters, written ?? "plain");
+  const name = plugin === plainConverterPlugin ? jsonConverter.names[0] : plugin?.names[0];
+  return structs?.hasSchema ? `${name} with schema` : String(name);
 }
 
 async function loadConnector(

@@ -21,7 +21,7 @@ import { isRefusal } from "./refused-records.ts";
 import type { RecordForTopic } from "./send-records.ts";
 import { connectorContext, sleepOrThrow, stopTimeoutMs, type TaskContext, unlessAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
-import { droppedTruncate, isTruncateDropped } from "./truncate-records.ts";
+import { droppedOldRow, droppedTruncate, isOldRowDropped, isTruncateDropped } from "./truncate-records.ts";
 import { DeclaredTypesReader } from "./types-header.ts";
 
 type Consumed = ConsumedRecord<Buffer | null, Buffer | null>;
@@ -262,6 +262,8 @@ class SinkTask {
       const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
       const changed = transform(given);
       if (isTruncateDropped(given, changed)) this.#context.progress.problem(droppedTruncate(topic));
+      if (changed !== undefined && isOldRowDropped(given, changed))
+        this.#context.progress.problem(droppedOldRow(topic));
       if (changed === undefined) return undefined;
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;

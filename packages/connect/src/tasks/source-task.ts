@@ -8,16 +8,18 @@ import type { Kafka, Producer } from "@samsa/client";
 import { printJson } from "@samsa/values";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
+import { hasRecords } from "../connector/topic-records.ts";
 import type { Offsets } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecords, type Stage, withoutData } from "./bad-records.ts";
+import { changedKeyFormat, KeyFormats, keyFormatsOwner } from "./key-formats.ts";
 import { findRejectedRecords, isRefusal, isTooLarge } from "./refused-records.ts";
 import { type RecordForTopic, recordBytes, sendRecords } from "./send-records.ts";
 import { ReportedLag } from "./source-lag.ts";
 import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
 import { connectorContext, stopTimeoutMs, type TaskContext, whenAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
-import { droppedTruncate, isTruncateDropped, Routes } from "./truncate-records.ts";
+import { droppedOldRow, droppedTruncate, isOldRowDropped, isTruncateDropped, Routes } from "./truncate-records.ts";
 import { TypesHeaders } from "./types-header.ts";
 
 export interface SourceStorage {
@@ -51,6 +53,11 @@ export async function fence(kafka: Kafka, transactionalId: string): Promise<void
 interface GivenRecord extends ConnectRecord {
   readonly onRefused: SourceRecord["onRefused"];
   readonly onStored: SourceRecord["onStored"];
+}
+
+interface OffsetToStore extends Pick<QueuedBatch, "partition" | "offset" | "offsetJson"> {
+  /** The connector by default. */
+  readonly owner?: string;
 }
 
 interface ToSend extends RecordForTopic {
@@ -92,6 +99,7 @@ class SourceTask {
   readonly #lag: ReportedLag;
   readonly #types: TypesHeaders | undefined;
   readonly #routes: Routes;
+  readonly #keyFormats: KeyFormats;
   #hasEnded = false;
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
@@ -110,6 +118,9 @@ class SourceTask {
     this.#bad = new BadRecords(context);
     this.#lag = new ReportedLag(context.counts);
     this.#routes = new Routes((partition) => options.storage.offsets.get(context.connectorName, partition));
+    this.#keyFormats = new KeyFormats(context.configuration, (partition) =>
+      options.storage.offsets.get(keyFormatsOwner, partition),
+    );
     const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
     this.#types = hasTypesHeader ? new TypesHeaders(context.configuration) : undefined;
   }
@@ -214,10 +225,11 @@ class SourceTask {
     }
     const offsets = new Map(batches.map((batch) => [batch.partitionId, batch]));
     const routes = this.#routes.take().map((route) => ({ ...route, offsetJson: printJson(route.offset) }));
+    const keyFormats = await this.#newKeyFormats();
     for (;;) {
       toSend = await this.#withTopics(toSend);
       try {
-        await this.#send(toSend, [...offsets.values(), ...routes]);
+        await this.#send(toSend, [...offsets.values(), ...routes, ...keyFormats]);
         break;
       } catch (error) {
         if (!isRefusal(error)) throw error;
@@ -234,16 +246,24 @@ class SourceTask {
     for (const { offset, partition } of offsets.values()) this.#committed(offset, partition);
   }
 
+  /** Reports those that differ from the format of their topic's records. */
+  async #newKeyFormats(): Promise<OffsetToStore[]> {
+    const formats = this.#keyFormats.take();
+    for (const { topic, isChanged } of formats)
+      if (isChanged && (await hasRecords(this.#context.kafka, topic)))
+        this.#options.reportLoss(changedKeyFormat(topic));
+    return formats.map((format) => ({ ...format, owner: keyFormatsOwner, offsetJson: printJson(format.offset) }));
+  }
+
   /** `newest`: the last batch of each source partition. */
-  async #send(
-    toSend: readonly ToSend[],
-    newest: readonly Pick<QueuedBatch, "partition" | "offset" | "offsetJson">[],
-  ): Promise<void> {
+  async #send(toSend: readonly ToSend[], newest: readonly OffsetToStore[]): Promise<void> {
     const { storage } = this.#options;
-    const positions = newest.map(({ partition, offset, offsetJson }): RecordForTopic => {
-      const { key } = storage.offsets.record(this.#context.connectorName, partition, offset);
-      return { topic: storage.topic, record: { key: Buffer.from(key), value: Buffer.from(offsetJson) } };
-    });
+    const positions = newest.map(
+      ({ owner = this.#context.connectorName, partition, offset, offsetJson }): RecordForTopic => {
+        const { key } = storage.offsets.record(owner, partition, offset);
+        return { topic: storage.topic, record: { key: Buffer.from(key), value: Buffer.from(offsetJson) } };
+      },
+    );
     const offsets = await this.#producer.transaction((transaction) =>
       sendRecords(transaction, [...toSend, ...positions]),
     );
@@ -311,9 +331,11 @@ class SourceTask {
       const transformed = transform(given);
       if (isTruncateDropped(given, transformed)) this.#options.reportLoss(droppedTruncate(topic));
       if (transformed === undefined) return undefined;
+      if (isOldRowDropped(given, transformed)) this.#options.reportLoss(droppedOldRow(topic));
       const changed = this.#routes.add(given, transformed);
       stage = "KEY_CONVERTER";
       const key = await converters.key.toBytes(changed.topic, changed.key);
+      this.#keyFormats.add(given, changed);
       stage = "VALUE_CONVERTER";
       const value = await converters.value.toBytes(changed.topic, changed.value);
       stage = "HEADER_CONVERTER";

@@ -7,7 +7,7 @@ import { truncateHeader } from "../connector/truncate-header.ts";
 import { isRow } from "../connectors/redis/stored-rows.ts";
 import { hasMergedTables, rowChangeOf } from "../connectors/row-changes/row-change.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { isTruncateDropped, Routes } from "./truncate-records.ts";
+import { isOldRowDropped, isTruncateDropped, Routes } from "./truncate-records.ts";
 
 function routed(routes: Routes, table: string, op: string): ConnectRecord {
   const value = { op, before: null, after: op === "t" ? null : { id: 1 }, source: { schema: "public", table } };
@@ -43,6 +43,16 @@ test("a truncate record is dropped if the transforms leave neither a value nor i
   assert.equal(isTruncateDropped(envelope, empty), true);
   assert.equal(isTruncateDropped(unwrapped, undefined), true);
   assert.equal(isTruncateDropped(empty, undefined), false);
+});
+
+test("the old row is dropped if an update or a deletion has neither a key nor its envelope", () => {
+  const event = (op: string): ConnectRecord => routed(new Routes(() => undefined), "a", op);
+  const row = { ...event("u"), value: { value: { id: 1 } } };
+  assert.equal(isOldRowDropped(event("u"), row), true);
+  assert.equal(isOldRowDropped(event("d"), { ...row, value: { value: null } }), true);
+  assert.equal(isOldRowDropped(event("c"), row), false);
+  assert.equal(isOldRowDropped(event("u"), event("u")), false);
+  assert.equal(isOldRowDropped(event("u"), { ...row, key: row.value }), false);
 });
 
 test("a Redis key is treated as a row only if its name is built from the row's values", () => {

@@ -1,6 +1,6 @@
 /**
  * What transforms can do to a truncate record: drop it, or route it to a topic that has the rows of other tables, too.
- * Sinks would then keep too many rows, or delete too many.
+ * Sinks would then keep too many rows, or delete too many. Transforms can also drop the old row of a table without a key.
  */
 import { isPlainObject } from "@samsa/values";
 import type { Data, SourceOffset, SourcePartition } from "../connector/index.ts";
@@ -22,6 +22,17 @@ export function isTruncateDropped(given: ConnectRecord, changed: ConnectRecord |
 
 export const droppedTruncate = (topic: string): string =>
   `The table of ${topic} was truncated or is read again, but a transform has dropped that record, so copies keep its earlier rows. The transform unwrap keeps such records if the source has column.propagate.source.type=.*`;
+
+/** Whether the transforms have left nothing that identifies the row of an update or a deletion. */
+export function isOldRowDropped(given: ConnectRecord, changed: ConnectRecord): boolean {
+  const event = given.value.value;
+  if ((given.key.value ?? changed.key.value ?? null) !== null || !isChangeEvent(given.value)) return false;
+  if (!isPlainObject(event) || (event.op !== "u" && event.op !== "d")) return false;
+  return !isChangeEvent(changed.value);
+}
+
+export const droppedOldRow = (topic: string): string =>
+  `The table of ${topic} has no key, and a transform has dropped the old row of an update or a deletion, so copies keep that row. Give the table a key, set message.key.columns in the source, or remove the transform unwrap.`;
 
 export interface Route {
   readonly partition: SourcePartition;

@@ -44,6 +44,36 @@ test("a source writes each record exactly once across worker restarts", async ()
   await second.worker.delete("numbers");
 });
 
+test("a source's status names settings that change the key bytes of rows, also in a new connector", async () => {
+  const schema = { type: "struct", fields: [{ type: "int32", field: "id" }] } as const;
+  const event = { op: "r", source: {}, before: null, after: { id: 1 } };
+  const table = source({
+    config: { topic: "string" },
+    async *read() {
+      yield { records: [{ key: { schema, value: { id: 1 } }, value: { value: event } }], offset: {} };
+    },
+  });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { table } });
+  const { worker } = opened;
+  const json = { "key.converter": "json", "key.converter.schemas.enable": "false" };
+  const extract = { transforms: "a", "transforms.a.type": "ExtractField$Key", "transforms.a.field": "id" };
+  const changes = [json, { ...json, "key.converter.schemas.enable": "true" }, extract];
+  for (const [index, settings] of changes.entries()) {
+    const topic = `keys-${index}`;
+    const config = { "connector.class": "table", topic };
+    await worker.configure(`first-${topic}`, config);
+    await opened.read(topic, 1);
+    await worker.delete(`first-${topic}`);
+    await worker.configure(topic, { ...config, ...settings });
+    const [first, second] = await opened.read(topic, 2);
+    assert.equal(first?.key === second?.key, settings === json);
+    const trace = (): string => worker.storage.statuses.tasks(topic).get(0)?.trace ?? "";
+    if (settings === json) assert.equal(trace(), "");
+    else await until(opened.kafka, () => /copies may have rows twice/.test(trace()));
+    await worker.delete(topic);
+  }
+});
+
 test("a connector that is resumed and stopped in quick succession ends without tasks", async () => {
   await using opened = await openTestWorker(node.bootstrapServers, { connectors: { counter } });
   const { worker } = opened;

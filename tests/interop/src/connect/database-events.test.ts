@@ -115,6 +115,8 @@ cases.set("a truncate record precedes the snapshot of a table whose key is redef
   await eventually(async () =>
     assert.match(await shop.sinkStatus(), /RUNNING.*lacks the column id of the primary key/),
   );
+  await shop.sql.unsafe("ALTER TABLE items REPLICA IDENTITY FULL, DROP CONSTRAINT items_pkey");
+  await shop.untilStatus(/RUNNING.*public.items no longer has a key/);
 });
 
 cases.set("the status names a redefined key if the table gets no truncate record", async (create) => {

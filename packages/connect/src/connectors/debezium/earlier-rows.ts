@@ -1,25 +1,5 @@
-/** The topic of a table, which may have rows of an earlier snapshot that the offsets do not show, as after a reset. */
+/** What decides whether new records of a table replace its earlier rows. */
 import type { Kafka } from "@samsa/client";
-
-/** Empty if the topic does not exist. */
-export async function partitionsOf(kafka: Kafka, topic: string): Promise<{ topic: string; partition: number }[]> {
-  const [found] = await kafka.admin().topics.describe([topic]);
-  if (found === undefined || found.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return [];
-  // A transform may send the records to another topic, and this one need not be permitted.
-  if (found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return [];
-  if (found.error !== undefined) throw found.error;
-  return found.partitions.map(({ partition }) => ({ topic, partition }));
-}
-
-/** Whether a record was ever written to the topic. */
-export async function hasRecords(kafka: Kafka, topic: string): Promise<boolean> {
-  const partitions = await partitionsOf(kafka, topic);
-  if (partitions.length === 0) return false;
-  return (await kafka.admin().records.offsets(partitions, "latest")).some((end) => {
-    if (end.error !== undefined) throw end.error;
-    return end.offset > 0;
-  });
-}
 
 /** False if the user may not read the topic's settings. */
 export async function isCompacted(kafka: Kafka, name: string): Promise<boolean> {

@@ -1,6 +1,6 @@
 /** Writes the rows of the unfinished tables, as they are in the open snapshot. */
 import { ConfigurationRefused } from "../../connector/index.ts";
-import { hasRecords } from "../debezium/earlier-rows.ts";
+import { hasRecords } from "../../connector/topic-records.ts";
 import { type CatalogTable, fullName, readColumns } from "./catalog.ts";
 import type { BinlogPosition } from "./position.ts";
 import type { Batches, Reading } from "./reading.ts";

@@ -5,6 +5,7 @@ import { RecordRefused } from "../../connector/index.ts";
 import { quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
 import { plainKeyColumn, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
 import { missingValues } from "../row-changes/row-settings.ts";
+import { keyProblem, noPrimaryKey } from "./key-problem.ts";
 import { RowStatements } from "./row-statements.ts";
 import { sqlValue } from "./sql-value.ts";
 import { type Columns, evolveTable, readColumns, type TableOptions } from "./target-columns.ts";
@@ -84,14 +85,10 @@ export class TargetTable {
   }
 
   /** The source's key counts if the table's own would merge different rows. The key of a plain record may mean anything. */
-  #keyOf({ key, isEnvelope }: RowChange): readonly string[] {
-    const own = isEnvelope ? [...(key?.keys() ?? [])] : [];
-    const missing = own.length === 0 ? undefined : this.#primaryKey.find((name) => !own.includes(name));
-    if (missing !== undefined) {
-      this.#options.report(
-        `The key of the records lacks the column ${missing} of the primary key of ${tableText(this.name)}, so rows can be merged or doubled. If the source has changed its key, do the same in the target.`,
-      );
-    }
+  #keyOf(change: RowChange): readonly string[] {
+    const problem = keyProblem(change, this.#primaryKey, tableText(this.name));
+    if (problem !== undefined) this.#options.report(problem);
+    const own = change.isEnvelope ? [...(change.key?.keys() ?? [])] : [];
     return this.#isWiderKey(own) ? own : this.#primaryKey;
   }
 
@@ -168,9 +165,7 @@ export class TargetTable {
       // The tombstone after an envelope has nothing more to delete.
       this.#hasPlainRows = row === undefined ? this.#hasPlainRows : !isEnvelope;
       if (row === undefined && !isEnvelope && this.#hasPlainRows) {
-        this.#options.report(
-          `${tableText(this.name)} has no primary key, so deletions are not applied and each change is a new row. Add a primary key with the columns of the records' key.`,
-        );
+        this.#options.report(noPrimaryKey(tableText(this.name)));
       }
       const next = row === undefined ? names : this.#namesIn(row);
       if (before !== undefined || next.join() !== names.join()) {

@@ -46,6 +46,9 @@ export const droppedTable = (name: string): string =>
 export const redefinedKey = (table: TableName): string =>
   `${changedKey(tableText(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`;
 
+export const droppedKey = (table: TableName): string =>
+  `${tableText(table)} no longer has a key. A copy that keeps its primary key merges the rows that share it, so drop that key in the target, and reset the offsets.`;
+
 export const lostPartition = (table: TableName): string =>
   `A partition of ${tableText(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
 

@@ -7,7 +7,7 @@
  */
 import { sleep } from "@samsa/env";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
-import { hasRecords } from "../../debezium/earlier-rows.ts";
+import { hasRecords } from "../../../connector/topic-records.ts";
 import { MergedSources } from "../../merged.ts";
 import { tableText } from "../catalog/table-catalog.ts";
 import type { Address } from "../connections/address.ts";

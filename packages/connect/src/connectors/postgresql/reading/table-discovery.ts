@@ -5,7 +5,8 @@
  * whose rows or changes cannot be read is named in the connector's status.
  */
 import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../../connector/index.ts";
-import { isCompacted, partitionsOf } from "../../debezium/earlier-rows.ts";
+import { partitionsOf } from "../../../connector/topic-records.ts";
+import { isCompacted } from "../../debezium/earlier-rows.ts";
 import { topicName } from "../../debezium/envelope-schema.ts";
 import { KnownTables } from "../../debezium/known-tables.ts";
 import { keyColumns, matcherOf } from "../../debezium/table-names.ts";
@@ -24,6 +25,7 @@ import type { Publication, Published } from "../replication/publication.ts";
 import { resnapshotHint } from "../replication/start-position.ts";
 import { type definitions, isTableRead, topicPrefix } from "../settings.ts";
 import {
+  droppedKey,
   droppedTable,
   identityProblem,
   lostPartition,
@@ -138,6 +140,7 @@ export class TableDiscovery {
       }
       const canTruncate = hasNewKey && cause !== undefined && (await this.#canTruncate(table, mark));
       if (hasNewKey && !canTruncate) status.addDifference(redefinedKey(table));
+      if (hasNewKey && mark.key.length + customKey.length === 0) status.addDifference(droppedKey(table));
       const isRekeyed = canTruncate || (earlier?.isRekeyed === true && loading.has(table));
       marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
       readable.push(table);

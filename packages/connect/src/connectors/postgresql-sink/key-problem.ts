@@ -1,0 +1,28 @@
+/** Compares the key of a record with the primary key of its table, which does not follow a redefined key of the source. */
+import { isPlainObject } from "@samsa/values";
+import type { RowChange } from "../row-changes/row-change.ts";
+
+export const noPrimaryKey = (table: string): string =>
+  `${table} has no primary key, so deletions are not applied and each change is a new row. Add a primary key with the columns of the records' key.`;
+
+const advice = "If the source has changed its key, do the same in the target.";
+
+/** Returns undefined if the primary key cannot merge or double rows, or if the record's key may mean anything. */
+export function keyProblem(change: RowChange, primaryKey: readonly string[], table: string): string | undefined {
+  const own = [...(change.key?.keys() ?? [])];
+  if (own.length === 0 || !(change.isEnvelope || isKeyOfRow(change, own))) return undefined;
+  const missing = primaryKey.find((name) => !own.includes(name));
+  if (missing !== undefined)
+    return `The key of the records lacks the column ${missing} of the primary key of ${table}, so rows can be merged or doubled. ${advice}`;
+  // The wider key of an envelope is used instead of the primary key.
+  const extra = change.isEnvelope ? undefined : own.find((name) => !primaryKey.includes(name));
+  if (extra === undefined) return undefined;
+  if (primaryKey.length === 0) return noPrimaryKey(table);
+  return `The primary key of ${table} lacks the column ${extra} of the records' key, so rows can be merged. ${advice}`;
+}
+
+/** Whether the key is a struct of the value's own fields, as after `unwrap`. */
+function isKeyOfRow({ record: { key, value } }: RowChange, names: readonly string[]): boolean {
+  const row = value.value;
+  return isPlainObject(key.value) && isPlainObject(row) && names.every((name) => Object.hasOwn(row, name));
+}
