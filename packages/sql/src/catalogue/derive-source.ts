@@ -12,6 +12,7 @@ import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts"
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { type Conversion, castOf, identityConversion } from "../values/casts.ts";
 import { typeOfDecimal } from "../values/decimals.ts";
+import { insertLosses } from "../values/insert-losses.ts";
 import { type SqlType, typeText } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningOf } from "../values/widening.ts";
@@ -147,7 +148,9 @@ export function planInsert(insert: InsertSelect, target: Source, context: PlanCo
       const value = column.evaluate(row);
       return value === null ? null : (conversions[index] ?? identityConversion)(value);
     };
-    return conversions[index] === identityConversion ? column : { ...column, type, evaluate };
+    if (conversions[index] === identityConversion) return column;
+    const lossesOf = (row: Row) => insertLosses(column.evaluate(row), column.type, type, values[index]?.name ?? "");
+    return { ...column, type, evaluate, lossesOf: typeText(type).includes("STRUCT<") ? lossesOf : undefined };
   });
   return { ...plan, step: { ...plan.step, columns } };
 }

@@ -15,11 +15,10 @@ import {
   rowTypeOfEnvelope,
 } from "@samsa/values";
 import type { Envelope } from "../sources/source.ts";
-import { type DecodedDocument, documentReader, jsonDocuments, memoizeByType } from "./documents.ts";
+import { type DecodedDocument, documentReader, jsonDocuments } from "./documents.ts";
 import { formatOf } from "./format-of.ts";
-import type { FormatColumn, FormatSettings, RowFormat } from "./row-format.ts";
+import type { FormatColumn, FormatSettings, ReadOptions, RowFormat } from "./row-format.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
-import { renamedColumns, unreadKeyFields } from "./typed/unread-fields.ts";
 
 /** The column that gets the operation of Debezium's envelope. */
 export const operationColumn = "__OP";
@@ -56,14 +55,15 @@ export function databaseKeyReader(
   { types, notes, isPrimary }: ReaderOptions & { readonly isPrimary: boolean },
 ): Decode {
   const documentOf = documentsOf(settings);
-  if (documentOf === undefined) return formatOf(settings, columns, "key").decode;
-  const options = { written: types?.key };
+  const options: ReadOptions = {
+    written: types?.key,
+    report: (misfit) => void notes.misfits.add(misfit),
+    check: { part: isPrimary ? "primaryKey" : "key", hasAllFields: true },
+  };
+  if (documentOf === undefined) return formatOf(settings, columns, "key", options).decode;
   const [readStruct, readBare] = [documentReader(columns, true, options), documentReader(columns, false, options)];
-  const misfitOf = memoizeByType((type) => unreadKeyFields(type, columns));
   return (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
-    const misfit = isPrimary ? misfitOf(types?.key ?? document.type) : undefined;
-    if (misfit !== undefined) notes.misfits.add(misfit);
     (columns.length > 1 || isPlainObject(document.plain) ? readStruct : readBare)(document, row, from);
   };
 }
@@ -78,14 +78,9 @@ export function databaseValueReader(
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
   const report = (misfit: string): void => void notes.misfits.add(misfit);
-  const readRow = documentReader(columns, true, { written: types?.value, guard: guardOf(types, notes), report });
-  const own = columns.filter(({ name }) => name !== operationColumn);
-  const misfitOf = memoizeByType((type) => renamedColumns(type, own, keys));
-  const read: typeof readRow = (document, row, from) => {
-    readRow(document, row, from);
-    const misfit = notes.operation === "d" ? undefined : misfitOf(types?.value ?? document.type);
-    if (misfit !== undefined) report(misfit);
-  };
+  const ignored = [operationColumn, ...keys.map(({ name }) => name.toUpperCase())];
+  const check = { part: "value", ignored, hasAllFields: true } as const;
+  const read = documentReader(columns, true, { written: types?.value, guard: guardOf(types, notes), report, check });
   if (envelope === "UNWRAPPED") return (bytes, row, from, origin) => read(documentOf(bytes, origin), row, from);
   const operationAt = columns.findIndex(({ name }) => name === operationColumn);
   return (bytes, row, from, origin) => {

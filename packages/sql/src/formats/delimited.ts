@@ -1,8 +1,9 @@
 /** DELIMITED: the column values on one line. An empty value is NULL. */
+import { textLosses } from "../values/insert-losses.ts";
 import { typeText } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { quoteCsvField, splitLine } from "./csv.ts";
-import type { FormatColumn, RowFormat } from "./row-format.ts";
+import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
 import { textReader, textWriter } from "./text-values.ts";
 import { utf8Text } from "./utf8-text.ts";
 
@@ -11,9 +12,13 @@ const namedDelimiters = new Map([
   ["SPACE", " "],
 ]);
 
-export function delimitedFormat(columns: readonly FormatColumn[], delimiterSetting = ","): RowFormat {
+export function delimitedFormat(
+  columns: readonly FormatColumn[],
+  delimiterSetting = ",",
+  options: ReadOptions = {},
+): RowFormat {
   const delimiter = namedDelimiters.get(delimiterSetting.toUpperCase()) ?? oneCharacter(delimiterSetting);
-  const fields = columns.map(fieldOf);
+  const fields = columns.map((column) => fieldOf(column, options));
   return {
     decode(bytes, row, from) {
       const values = splitLine(utf8Text(bytes), delimiter);
@@ -46,7 +51,7 @@ interface Field {
   write(value: NonNullable<SqlValue>): string;
 }
 
-function fieldOf({ name, type }: FormatColumn): Field {
+function fieldOf({ name, type }: FormatColumn, { check, report }: ReadOptions): Field {
   if (type.kind === "ARRAY" || type.kind === "MAP" || type.kind === "STRUCT") {
     throw new Error(`The format DELIMITED does not support ${type.kind}, the type of \`${name}\`.`);
   }
@@ -55,7 +60,9 @@ function fieldOf({ name, type }: FormatColumn): Field {
     read(text) {
       if (text === "") return null;
       try {
-        return read(text);
+        const value = read(text);
+        if (check?.part === "primaryKey") for (const loss of textLosses(text, type, `\`${name}\``)) report?.(loss);
+        return value;
       } catch {
         throw new Error(`\`${name}\` is ${typeText(type)}, but the line has '${text.slice(0, 50)}'.`);
       }

@@ -6,7 +6,9 @@ import type { SqlValue } from "../values/sql-value.ts";
 import { readExactJson } from "./json-digits.ts";
 import { fieldsReader, type JsonOptions, valueReader } from "./json-readers.ts";
 import type { FormatColumn } from "./row-format.ts";
+import { typedCheck } from "./typed/typed-check.ts";
 import { type ColumnsReader, typedColumnsReader, typedReader } from "./typed/typed-readers.ts";
+import { fieldPath } from "./typed/unread-fields.ts";
 
 export interface DecodedDocument {
   /** Numbers of JSON have all their digits. */
@@ -48,8 +50,18 @@ export function documentReader(
   });
   const ofSchema = memoizeByType((schema): ColumnsReader => {
     const written = withHeaderTypes(schema, options.written) ?? anyJson;
-    if (single === undefined) return typedColumnsReader(written, columns, options.guard);
-    return intoRow(typedReader(written, single.type, single.name));
+    const read = single
+      ? intoRow(typedReader(written, single.type, single.name))
+      : typedColumnsReader(written, columns, options.guard);
+    const [type, path] = single
+      ? [single.type, fieldPath("", single.name)]
+      : [{ kind: "STRUCT", fields: columns } as const, ""];
+    const check = typedCheck(written, type, path, options);
+    if (check === undefined) return read;
+    return (plain, row, from) => {
+      read(plain, row, from);
+      check(plain);
+    };
   });
   return ({ plain, type, isJson }, row, from) => (isJson ? ofJson : ofSchema)(type)(plain, row, from);
 }

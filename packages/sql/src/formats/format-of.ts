@@ -32,13 +32,13 @@ export function formatOf(
     case "JSON":
       return jsonFormat(columns, wraps, options);
     case "DELIMITED":
-      return delimitedFormat(columns, settings.delimiter);
+      return delimitedFormat(columns, settings.delimiter, options);
     case "KAFKA":
       return kafkaFormat(columns);
     case "NONE":
       return noneFormat(columns);
     case "PROTOBUF_NOSR":
-      return protobufNosrFormat(columns, wraps, settings.nullable);
+      return protobufNosrFormat(columns, wraps, settings.nullable, options);
     default:
       if (settings.schemas !== undefined) return settings.schemas.format(columns, wraps, options);
       throw new Error(`The format ${settings.name} needs a schema registry, but none is configured.`);

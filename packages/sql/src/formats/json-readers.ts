@@ -11,7 +11,9 @@ import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import type { ReadOptions } from "./row-format.ts";
 import { textReader } from "./text-values.ts";
 import { fieldsOfColumns } from "./typed/aligned-types.ts";
+import { typedCheck } from "./typed/typed-check.ts";
 import { type ColumnReaderWrapper, type ColumnsReader, type PlainReader, typedReader } from "./typed/typed-readers.ts";
+import { fieldPath, fieldsMisfit, isIgnored } from "./typed/unread-fields.ts";
 
 export interface JsonOptions extends ReadOptions {
   /** In an inserted row a text may stand for a BOOLEAN, and ignored fields and digits are reported. */
@@ -26,7 +28,15 @@ type Reader = (json: NonNullable<unknown>) => SqlValue;
 /** `columnPath` names the value in errors. */
 export function valueReader(type: SqlType, path: string, options: JsonOptions = {}): PlainReader {
   const { written } = options;
-  if (written !== undefined && isEncoded(written, type)) return typedReader(written, type, path);
+  if (written !== undefined && isEncoded(written, type)) {
+    const [readTyped, check] = [typedReader(written, type, path), typedCheck(written, type, path, options)];
+    if (check === undefined) return readTyped;
+    return (json) => {
+      const value = readTyped(json);
+      check(json);
+      return value;
+    };
+  }
   const read = readerOf(type, path, options);
   return (json) => (json === null || json === undefined ? null : read(json));
 }
@@ -84,7 +94,7 @@ export function fieldsReader(
   const { guard = (read) => read, ...inner } = options;
   const types = typesOfFields(options.written, fields);
   const readers = fields.map(({ name, type }, index) => {
-    const path = `${columnPath === "" ? "" : `${columnPath}->`}\`${name}\``;
+    const path = fieldPath(columnPath, name);
     return guard(valueReader(type, path, { ...inner, written: types[index] }), index);
   });
   const indexes = Map.groupBy(fields.keys(), (index) => fields[index]?.name.toUpperCase());
@@ -97,6 +107,7 @@ export function fieldsReader(
     if (spellings.size < spellingsMax) spellings.set(name, found);
     return found;
   };
+  const checkFields = fieldsChecker(fields, columnPath, options, (name) => spellings.get(name) ?? indexesOf(name));
   return (json, row, from) => {
     if (!isPlainObject(json))
       throw new Error(
@@ -113,7 +124,33 @@ export function fieldsReader(
         if (isOwn || row[from + index] === unread) row[from + index] = readers[index]?.(json[name]) ?? null;
       }
     }
+    checkFields?.(json, row, from);
     for (let index = from; index < end; index++) if (row[index] === unread) row[index] = null;
+  };
+}
+
+/** JSON may have fields that its schema does not list, so each object is checked. Undefined if none can be a misfit. */
+function fieldsChecker(
+  fields: readonly StructField[],
+  columnPath: string,
+  { check, written, report }: JsonOptions,
+  indexesOf: (name: string) => readonly number[],
+): ((json: Readonly<Record<string, unknown>>, row: readonly SqlValue[], from: number) => void) | undefined {
+  if (check === undefined) return undefined;
+  const types = typesOfFields(written, fields);
+  const isPrimary = check.part === "primaryKey";
+  const mayBeRenamed = Array.from(fields.entries()).filter(
+    ([index, { name }]) =>
+      !isIgnored(check, columnPath, name) &&
+      (written?.kind === "struct" ? types[index] === undefined : check.hasAllFields === true && columnPath === ""),
+  );
+  if (!isPrimary && mayBeRenamed.length === 0) return undefined;
+  return (json, row, from) => {
+    const missing = mayBeRenamed.filter(([index]) => row[from + index] === unread).map(([, { name }]) => name);
+    if (!isPrimary && missing.length === 0) return;
+    const others = Object.keys(json).filter((name) => json[name] !== null && indexesOf(name).length === 0);
+    const misfit = others.length === 0 ? undefined : fieldsMisfit(check, columnPath, { missing, unread: others });
+    if (misfit !== undefined) report?.(misfit);
   };
 }
 
@@ -193,7 +230,7 @@ function readerOf(type: SqlType, path: string, options: JsonOptions): Reader {
 const exactDigitsLimit = 1e15;
 
 /** For values that `JSON.parse` did not return as that type: texts, and numbers with all their digits. */
-function otherReader(type: SqlType, path: string, { report, isInserted }: JsonOptions): Reader {
+function otherReader(type: SqlType, path: string, { report, isInserted, check }: JsonOptions): Reader {
   const readText = textReader(type);
   const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
   const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
@@ -217,7 +254,8 @@ function otherReader(type: SqlType, path: string, { report, isInserted }: JsonOp
     if (typeof text !== "string") throw wrong(path, type, json);
     try {
       const value = readText(text);
-      if (isInserted === true) for (const loss of textLosses(text, type, path)) report?.(loss);
+      if (isInserted === true || check?.part === "primaryKey")
+        for (const loss of textLosses(text, type, path)) report?.(loss);
       return value;
     } catch {
       throw wrong(path, type, json);

@@ -5,19 +5,22 @@ import { fieldsReader, needsWriterType, valueReader } from "./json-readers.ts";
 import { fieldsWriter, valueWriter } from "./json-writers.ts";
 import { plainReader } from "./plain-json.ts";
 import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
+import { schemaMisfits } from "./typed/unread-fields.ts";
 import { utf8Text } from "./utf8-text.ts";
 
 /** Several columns are always wrapped in an object. */
 export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean, given: ReadOptions = {}): RowFormat {
   for (const { name, type } of columns) refuseOtherKeys(type, name);
   const single = !isWrapped && columns.length === 1 ? columns[0] : undefined;
-  const isTyped = needsWriterType(given.written, single?.type ?? { kind: "STRUCT", fields: columns });
-  const options = isTyped ? given : { report: given.report };
+  const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
+  const isTyped = needsWriterType(given.written, whole);
+  const isChecked = needsCheck(given, whole);
+  const options = isTyped || isChecked ? given : { report: given.report };
   const hasDecimals = columns.some(({ type }) => typeText(type).includes("DECIMAL("));
   // A double does not show that it has lost decimal places.
   const needsDigits = (text: string) => isTyped || (hasDecimals && /[\d.]{16}/.test(text));
   if (single !== undefined) return bareValue(single, needsDigits, options);
-  const readPlain = isTyped ? undefined : plainReader(columns);
+  const readPlain = isTyped || isChecked ? undefined : plainReader(columns);
   const read = fieldsReader(columns, "", options);
   const write = fieldsWriter(columns);
   return {
@@ -28,6 +31,12 @@ export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean,
     },
     encode: write,
   };
+}
+
+/** Without a schema that suggests a renamed field, a missing one is only optional. */
+function needsCheck({ check, written }: ReadOptions, type: SqlType): boolean {
+  if (check === undefined) return false;
+  return check.part === "primaryKey" || (written !== undefined && !schemaMisfits(check, written, type, "").next().done);
 }
 
 function bareValue(

@@ -5,6 +5,7 @@ import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { Subject } from "./registry/subject.ts";
 import type { NullableRepresentation } from "./typed/generated-schema.ts";
+import type { FieldsCheck } from "./typed/unread-fields.ts";
 
 export interface FormatColumn {
   readonly name: string;
@@ -26,8 +27,8 @@ export interface ReadOptions {
   readonly written?: Type | undefined;
   /** Called for values that are read with a loss, as in ksqlDB. */
   readonly report?: ((misfit: string) => void) | undefined;
-  /** Called once for each schema of a registry. Its result is reported for each record with that schema. */
-  readonly misfitOf?: ((schema: Type | undefined) => string | undefined) | undefined;
+  /** Reports renamed fields, and what a primary key loses. */
+  readonly check?: FieldsCheck | undefined;
 }
 
 /** Formats whose schemas are in a registry. */

@@ -43,8 +43,9 @@ export function processorNamer(): GraphContext["nameOf"] {
 }
 
 /** Evaluates an expression; returns null and logs the problem if it fails. */
-export function evaluateOrLog({ evaluate, text }: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
+export function evaluateOrLog({ evaluate, lossesOf, text }: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
   try {
+    if (lossesOf !== undefined) for (const reason of lossesOf(row)) log({ doing: `evaluating ${text}`, reason });
     return evaluate(row);
   } catch (error) {
     if (error === nullOperand) return null;

@@ -1,8 +1,9 @@
 /** Serializes keys, and converts them between formats. */
 import { bufferOf } from "@samsa/values";
 import { formatOf } from "../formats/format-of.ts";
-import type { FormatSettings } from "../formats/row-format.ts";
+import type { FormatSettings, ReadOptions } from "../formats/row-format.ts";
 import { identityConversion } from "../values/casts.ts";
+import { insertLosses } from "../values/insert-losses.ts";
 import { isSameType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningOf } from "../values/widening.ts";
@@ -20,8 +21,8 @@ export function keyWriter({ format, columns }: KeyShape, report?: Report): (valu
   };
 }
 
-export function keyReader({ format, columns }: KeyShape): (key: Uint8Array) => SqlValue[] {
-  const reader = formatOf(format, columns, "key");
+export function keyReader({ format, columns }: KeyShape, options?: ReadOptions): (key: Uint8Array) => SqlValue[] {
+  const reader = formatOf(format, columns, "key", options);
   return (key) => {
     const values = new Array<SqlValue>(columns.length).fill(null);
     reader.decode(bufferOf(key), values, 0);
@@ -35,8 +36,13 @@ export function keyTranslation(from: KeyShape, to: KeyShape, report?: Report): (
   const read = keyReader(from);
   const write = keyWriter(to, report);
   const conversions = from.columns.map(({ type }, index) => wideningOf(type, to.columns[index]?.type ?? type));
-  const translated = (key: Uint8Array): Uint8Array | null =>
-    write(read(key).map((value, index) => (value === null ? null : (conversions[index] ?? identityConversion)(value))));
+  const converted = (value: SqlValue, index: number): SqlValue => {
+    const [own, target] = [from.columns[index], to.columns[index]];
+    if (own !== undefined && target !== undefined && typeof value === "object")
+      for (const loss of insertLosses(value, own.type, target.type, target.name)) report?.(loss);
+    return value === null ? null : (conversions[index] ?? identityConversion)(value);
+  };
+  const translated = (key: Uint8Array): Uint8Array | null => write(read(key).map(converted));
   return (key) => {
     if (!("startMs" in key)) return translated(key);
     const inner = translated(key.key);

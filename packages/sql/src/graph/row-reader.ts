@@ -3,9 +3,8 @@ import type { RecordOrigin } from "@samsa/client";
 import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/streams";
 import { bufferOf, envelopeType, type RecordTypes, TypesHeaderReader, typesHeaderName } from "@samsa/values";
 import { databaseKeyReader, databaseValueReader, type RecordMetadata } from "../formats/database-format.ts";
-import { formatOf, isWrapped, type RecordPart } from "../formats/format-of.ts";
-import type { FormatColumn, FormatSettings, ReadOptions, RowFormat } from "../formats/row-format.ts";
-import { fieldColumns, renamedColumns, unreadKeyFields } from "../formats/typed/unread-fields.ts";
+import { formatOf, hasSchema, isWrapped, type RecordPart } from "../formats/format-of.ts";
+import type { FormatSettings, ReadOptions, RowFormat } from "../formats/row-format.ts";
 import { columnsOf, type KeyWindow, type Source, type SourceColumnRole } from "../sources/source.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { Key } from "./flow.ts";
@@ -115,30 +114,18 @@ function decodersOf(source: Source, types: RecordTypes | undefined, notes: Recor
   const isBare = !isWrapped(keyFormat, keys, "key") && keys[0]?.type.kind !== "STRUCT" && other === undefined;
   const ofKey = isBare ? (field?.type ?? types?.key) : types?.key;
   const ofValue = types?.envelope !== undefined && types.value ? envelopeType(types.value) : types?.value;
-  const keyFields = primaryKeyFields(source);
-  // JSON may have fields that its schema does not list.
-  const valueFields =
-    valueFormat.name === "JSON_SR" ? undefined : fieldColumns(values, isWrapped(valueFormat, values, "value"));
+  // `sourceKeys` checks keys without a schema, before it normalizes them.
   const keyOptions: ReadOptions = {
     written: ofKey,
     report,
-    misfitOf: keyFields && ((type) => unreadKeyFields(type, keyFields)),
+    check: hasSchema(keyFormat.name) ? { part: source.kind === "TABLE" ? "primaryKey" : "key" } : undefined,
   };
-  const valueOptions: ReadOptions = {
-    written: ofValue,
-    report,
-    misfitOf: valueFields && ((type) => renamedColumns(type, valueFields, keys)),
-  };
+  const ignored = keys.map(({ name }) => name.toUpperCase());
+  const valueOptions: ReadOptions = { written: ofValue, report, check: { part: "value", ignored } };
   return {
     key: keys.length === 0 ? undefined : formatOf(keyFormat, keys, "key", keyOptions).decode,
     value: formatOf(valueFormat, values, "value", valueOptions).decode,
   };
-}
-
-/** The columns that read the fields of a table's keys. Undefined for a stream, and for keys without fields. */
-export function primaryKeyFields(source: Source): readonly FormatColumn[] | undefined {
-  const keys = columnsOf(source, "key");
-  return source.kind === "TABLE" ? fieldColumns(keys, isWrapped(source.keyFormat, keys, "key")) : undefined;
 }
 
 /** Undefined for records without headers, as most are. */

@@ -3,15 +3,13 @@
  * example as `"caf\u00e9"` or `1.50`, while groups, joins and stores compare keys by their bytes.
  */
 import { bytes, type ValueType } from "@samsa/streams";
-import { bufferOf, isPlainObject, type Type } from "@samsa/values";
+import { bufferOf } from "@samsa/values";
 import { hasSchema } from "../formats/format-of.ts";
-import { unreadKeyFields } from "../formats/typed/unread-fields.ts";
-import { utf8Text } from "../formats/utf8-text.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
 import type { Key, KeyShape } from "./flow.ts";
 import type { ProcessingLog } from "./graph-context.ts";
 import { keyReader, keyWriter } from "./key-writer.ts";
-import { keyBytes, primaryKeyFields, undecodedBytes } from "./row-reader.ts";
+import { keyBytes, undecodedBytes } from "./row-reader.ts";
 
 /**
  * Whether SQL cannot reproduce the bytes of the keys, and so their partitions: they depend on a schema id, or on a
@@ -36,15 +34,23 @@ export function sourceKeys(source: Source, log: ProcessingLog): ValueType<Key> {
   if (hasIrreproducibleKeys(source)) return keyBytes(window, undecodedBytes(format));
   const read = keyReader({ format, columns });
   const write = keyWriter({ format, columns });
-  const fields = format.name === "JSON" ? primaryKeyFields(source) : undefined;
+  const misfits = new Set<string>();
+  const readChecked = keyReader(
+    { format, columns },
+    {
+      report: (misfit) => void misfits.add(misfit),
+      check: source.kind === "TABLE" ? { part: "primaryKey" } : undefined,
+    },
+  );
   return keyBytes(window, {
     encode: bytes.encode,
     decode(key) {
       try {
         const normalized = write(read(key)) ?? key;
-        const reason =
-          fields && !bufferOf(key).equals(normalized) ? unreadKeyFields(typeOfJson(key), fields) : undefined;
-        if (reason !== undefined) log({ doing: `reading a record of ${source.topic}`, reason });
+        if (bufferOf(key).equals(normalized)) return normalized;
+        misfits.clear();
+        readChecked(key);
+        for (const reason of misfits) log({ doing: `reading a record of ${source.topic}`, reason });
         return normalized;
       } catch {
         // The row is unreadable too, and its reader reports the reason.
@@ -52,11 +58,4 @@ export function sourceKeys(source: Source, log: ProcessingLog): ValueType<Key> {
       }
     },
   });
-}
-
-/** Only the names of the fields are known. */
-function typeOfJson(key: Uint8Array): Type | undefined {
-  const json: unknown = JSON.parse(utf8Text(bufferOf(key)));
-  if (!isPlainObject(json)) return undefined;
-  return { kind: "struct", fields: Object.keys(json).map((name) => ({ name, type: { kind: "json" } })) };
 }

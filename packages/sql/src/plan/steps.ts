@@ -15,6 +15,8 @@ export interface PlannedExpression {
   readonly type: SqlType;
   /** Throws an Error if the expression has no value for the row. */
   readonly evaluate: (row: Row) => SqlValue;
+  /** What the value loses in the column that it is inserted into. */
+  readonly lossesOf?: ((row: Row) => Iterable<string>) | undefined;
 }
 
 export type Step = Read | Join | Filter | Explode | Rekey | Aggregate | Project;

@@ -67,7 +67,8 @@ export function evaluateForColumn(
 ): SqlValue {
   // As in JSON, BYTES are Base64.
   if (type.kind === "BYTES" && expression.type === "text") {
-    const bytes = bytesOfText(expression.value.replace(/[\r\n]/g, ""), "base64");
+    const lines = expression.value.split(/[\r\n]/);
+    const bytes = bytesOfText(lines.map((line) => line.trim()).join(""), "base64");
     if (bytes !== undefined) return bytes;
     throw new Refusal(expression, "This is not valid Base64. For the bytes of a text use TO_BYTES(text, 'utf8').");
   }

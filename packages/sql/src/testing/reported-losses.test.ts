@@ -34,6 +34,7 @@ test("INSERT reports the digits and fields that it loses, and refuses invalid Ba
     ["items", "ARRAY[STRUCT(a := 1, b := 2)]", /ITEMS\[\] has no field B/],
     ["items", "ARRAY[STRUCT(a := 1)]", /^$/],
     ["raw", "'AQI'", /^$/],
+    ["raw", "'AQID\n    BAUG '", /^$/],
   ];
   for (const [column, value, reasons] of cases) {
     await executeText(service, `INSERT INTO s (${column}) VALUES (${value});`);
@@ -115,4 +116,16 @@ test("a JSON field fills only its own column if another column differs from it i
   for (const json of ['{"id":1}', '{"ID":2}'])
     service.write("t", { key: null, value: Buffer.from(json), timestamp: 0 });
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,null]", "[null,2]"]);
+});
+
+test("INSERT INTO … SELECT reports the fields that a STRUCT of its target lacks", async (context) => {
+  const service = open(context);
+  const create = (name: string, type: string): string =>
+    `CREATE STREAM ${name} (k ${type} KEY, v ${type}) WITH (KAFKA_TOPIC = '${name}', FORMAT = 'JSON', PARTITIONS = 1);`;
+  const sources = `${create("wide", "STRUCT<a INT, b INT>")} ${create("narrow", "STRUCT<a INT>")}`;
+  await executeText(service, `${sources} INSERT INTO narrow SELECT * FROM wide;`);
+  await executeText(service, "INSERT INTO wide VALUES (STRUCT(a := 1), STRUCT(a := 1));");
+  assert.equal(takeReasons(service), "");
+  await executeText(service, "INSERT INTO wide VALUES (STRUCT(a := 1, b := 2), STRUCT(a := 1, b := 2));");
+  assert.match(takeReasons(service), /^V has no field B.*\nK has no field B/);
 });

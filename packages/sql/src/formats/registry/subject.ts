@@ -90,19 +90,10 @@ export class Subject {
     // The constructor of the JSON format refuses columns that JSON does not support.
     if (isJson) jsonFormat(columns, isWrapped);
     const read = documentReader(columns, isWrapped, options);
-    const misfitOf = memoizeByType((type) => options.misfitOf?.(type));
-    const check = (type: AnnotatedType | undefined): void => {
-      const misfit = misfitOf(type);
-      if (misfit !== undefined) options.report?.(misfit);
-    };
     return {
       decode: isJson
-        ? this.#jsonReader(columns, isWrapped, options, check)
-        : (bytes, row, from, origin) => {
-            const document = this.documentOf(bytes, origin);
-            check(document.type);
-            read(document, row, from);
-          },
+        ? this.#jsonReader(columns, isWrapped, options)
+        : (bytes, row, from, origin) => read(this.documentOf(bytes, origin), row, from),
       encode: (row, from, report) => {
         if (this.#write === undefined)
           throw new SchemaNotReady("its schema has not been fetched from the registry yet");
@@ -112,12 +103,7 @@ export class Subject {
   }
 
   /** JSON can be read without its schema, which only adds units and encodings. */
-  #jsonReader(
-    columns: readonly FormatColumn[],
-    isWrapped: boolean,
-    options: ReadOptions,
-    check: (type: AnnotatedType | undefined) => void,
-  ): RowFormat["decode"] {
+  #jsonReader(columns: readonly FormatColumn[], isWrapped: boolean, options: ReadOptions): RowFormat["decode"] {
     const formatFor = memoizeByType((type) =>
       jsonFormat(columns, isWrapped, { ...options, written: withHeaderTypes(type, options.written) }),
     );
@@ -130,9 +116,7 @@ export class Subject {
     };
     return (bytes, row, from, origin) => {
       const { key, rest, data } = readSchemaPrefix(bytes, origin);
-      const type = typeOf(key);
-      check(type);
-      formatFor(type).decode(data ?? rest, row, from);
+      formatFor(typeOf(key)).decode(data ?? rest, row, from);
     };
   }
 }

@@ -1,10 +1,13 @@
 /** PROTOBUF_NOSR: a Protobuf message without a schema id. Its fields are the columns, numbered from 1. */
 import { typeOfSchema } from "@samsa/registry/types";
 import { protobufDecoders, protobufEncoder, Slab } from "@samsa/registry/values";
-import type { FormatColumn, RowFormat } from "../row-format.ts";
+import type { FormatColumn, ReadOptions, RowFormat } from "../row-format.ts";
 import { generatedSchema, type NullableRepresentation } from "./generated-schema.ts";
+import { typedCheck } from "./typed-check.ts";
 import { typedColumnsReader, typedReader } from "./typed-readers.ts";
 import { typedWriter } from "./typed-writers.ts";
+import { unknownNumber } from "./unknown-numbers.ts";
+import { fieldsMisfit } from "./unread-fields.ts";
 
 const noPrefix = Buffer.alloc(0);
 
@@ -13,6 +16,7 @@ export function protobufNosrFormat(
   columns: readonly FormatColumn[],
   isWrapped: boolean,
   nullable: NullableRepresentation | undefined,
+  options: ReadOptions,
 ): RowFormat {
   const [single] = columns;
   const message = !isWrapped && single?.type.kind === "STRUCT" ? single : undefined;
@@ -22,12 +26,21 @@ export function protobufNosrFormat(
   const readMessage = message && typedReader(type, message.type, message.name);
   const readColumns = typedColumnsReader(type, columns);
   const write = typedWriter(type, columns, message === undefined);
+  const fields = message?.type.kind === "STRUCT" ? message.type.fields : columns;
+  const primary = options.check?.part === "primaryKey" ? options.check : undefined;
+  const checkTimes = primary && typedCheck(type, { kind: "STRUCT", fields }, "", options);
   const slab = new Slab();
   return {
     decode(bytes, row, from) {
       const plain = decoder.decode(bytes, 0);
       if (readMessage === undefined) readColumns(plain, row, from);
       else row[from] = readMessage(plain);
+      if (primary === undefined) return;
+      checkTimes?.(plain);
+      const number = unknownNumber(bytes, fields);
+      const unread = number === undefined ? [] : [`a field with the number ${number}`];
+      const misfit = fieldsMisfit(primary, "", { missing: [], unread });
+      if (misfit !== undefined) options.report?.(misfit);
     },
     encode: (row, from, report) =>
       !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from, report), noPrefix, slab),

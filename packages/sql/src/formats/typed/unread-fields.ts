@@ -1,42 +1,69 @@
 /** Compares the fields of a record with the columns. A field without a column is ignored, unless that loses data. */
-import type { Type } from "@samsa/values";
-import type { FormatColumn } from "../row-format.ts";
-import { fieldsOfColumns } from "./aligned-types.ts";
+import type { AnnotatedType } from "@samsa/registry/types";
+import type { SqlType } from "../../values/sql-type.ts";
+import { alignedType, fieldsOfColumns } from "./aligned-types.ts";
 
-const namesOf = (list: readonly { readonly name: string }[]): string => list.map(({ name }) => name).join(", ");
-
-/** The names of the fields that no column reads. */
-function unreadFields(type: Type | undefined, columns: readonly FormatColumn[]): string {
-  if (type?.kind !== "struct") return "";
-  const read = new Set(fieldsOfColumns(type.fields, columns));
-  return namesOf(type.fields.filter((field) => !read.has(field)));
+export interface FieldsCheck {
+  /** Rows replace each other if their primary keys become equal, so these must not lose anything. */
+  readonly part: "primaryKey" | "key" | "value";
+  /** Outermost fields and columns that need no counterpart, in upper case. */
+  readonly ignored?: readonly string[];
+  /** Whether JSON has all its fields, also those that are null. Otherwise only a schema shows that one is missing. */
+  readonly hasAllFields?: boolean;
 }
 
-/** The columns that read the fields of a key or a value; undefined if it is a bare value without fields. */
-export function fieldColumns(
-  columns: readonly FormatColumn[],
-  isWrapped: boolean,
-): readonly FormatColumn[] | undefined {
-  const type = columns[0]?.type;
-  return isWrapped ? columns : type?.kind === "STRUCT" ? type.fields : undefined;
-}
+/** `columnPath` is empty for the outermost fields. */
+export const fieldPath = (columnPath: string, name: string): string =>
+  `${columnPath === "" ? "" : `${columnPath}->`}\`${name}\``;
 
-export function unreadKeyFields(type: Type | undefined, columns: readonly FormatColumn[]): string | undefined {
-  const unread = unreadFields(type, columns);
-  if (unread === "") return undefined;
-  return `The key also has ${unread}, which the PRIMARY KEY lacks. Rows that differ only there replace each other.`;
-}
+export const isIgnored = ({ ignored }: FieldsCheck, columnPath: string, name: string): boolean =>
+  columnPath === "" && ignored?.includes(name.toUpperCase()) === true;
 
-/** A missing field alone is no misfit: the row is older than its column, or its producer has dropped that. */
-export function renamedColumns(
-  type: Type | undefined,
-  columns: readonly FormatColumn[],
-  keys: readonly FormatColumn[],
+/**
+ * `missing` has the columns without a field, and `unread` the fields without a column. A missing field alone is no
+ * misfit: the row is older than its column, or its producer has dropped that.
+ */
+export function fieldsMisfit(
+  check: FieldsCheck,
+  columnPath: string,
+  names: Readonly<Record<"missing" | "unread", readonly string[]>>,
 ): string | undefined {
-  if (type?.kind !== "struct") return undefined;
-  const fields = fieldsOfColumns(type.fields, columns);
-  const missing = namesOf(columns.filter((_, index) => fields[index] === undefined));
-  const unread = unreadFields(type, [...keys, ...columns]);
-  if (missing === "" || unread === "") return undefined;
-  return `The row has no field for ${missing}, which is NULL. It may have been renamed: no column reads ${unread}.`;
+  const [missing, unread] = [names.missing, names.unread].map((list) =>
+    list.filter((name) => !isIgnored(check, columnPath, name)).join(", "),
+  );
+  if (unread === "") return undefined;
+  if (check.part === "primaryKey") {
+    const where = columnPath === "" ? "" : ` in ${columnPath}`;
+    return `The key also has ${unread}, which the PRIMARY KEY lacks${where}. Rows that differ only there replace each other.`;
+  }
+  if (missing === "") return undefined;
+  const subject = columnPath || (check.part === "key" ? "The key" : "The row");
+  return `${subject} has no field for ${missing}, which is NULL. It may have been renamed: no column reads ${unread}.`;
+}
+
+/** The misfits of all records with this schema, at any depth. */
+export function* schemaMisfits(
+  check: FieldsCheck,
+  written: AnnotatedType,
+  column: SqlType,
+  path: string,
+): Generator<string> {
+  const type = alignedType(written, column);
+  if (type.kind === "list" && column.kind === "ARRAY")
+    yield* schemaMisfits(check, type.items, column.items, `${path}[]`);
+  if (type.kind === "map" && column.kind === "MAP")
+    yield* schemaMisfits(check, type.values, column.values, `${path}[]`);
+  if (column.kind !== "STRUCT" || (type.kind !== "struct" && type.kind !== "union")) return;
+  const members = type.kind === "struct" ? type.fields : type.branches;
+  const fields = fieldsOfColumns(members, column.fields);
+  const read = new Set(fields);
+  const missing = column.fields.filter((_, index) => fields[index] === undefined).map(({ name }) => name);
+  const unread = members.filter((field) => !read.has(field)).map(({ name }) => name);
+  // The conversion refuses a value of a branch without a column.
+  const misfit = type.kind === "struct" ? fieldsMisfit(check, path, { missing, unread }) : undefined;
+  if (misfit !== undefined) yield misfit;
+  for (const [index, own] of column.fields.entries()) {
+    const field = fields[index];
+    if (field !== undefined) yield* schemaMisfits(check, field.type, own.type, fieldPath(path, own.name));
+  }
 }

@@ -1,0 +1,38 @@
+/** Reports what the values of a known type lose in their columns. */
+import type { AnnotatedType } from "@samsa/registry/types";
+import { insertLosses } from "../../values/insert-losses.ts";
+import { isSameType, type SqlType, varchar } from "../../values/sql-type.ts";
+import type { ReadOptions } from "../row-format.ts";
+import { typedReader } from "./typed-readers.ts";
+import { schemaMisfits } from "./unread-fields.ts";
+
+/** The returned function gets each plain value after it was read. Undefined if no value can lose anything. */
+export function typedCheck(
+  written: AnnotatedType,
+  column: SqlType,
+  path: string,
+  { check, report }: ReadOptions,
+): ((plain: unknown) => void) | undefined {
+  if (check === undefined || report === undefined) return undefined;
+  const misfits = [...schemaMisfits(check, written, column, path)];
+  const texts = check.part === "primaryKey" ? withTimesAsText(column) : column;
+  const readTexts = isSameType(texts, column) ? undefined : typedReader(written, texts, path);
+  if (misfits.length === 0 && readTexts === undefined) return undefined;
+  return (plain) => {
+    if (plain === null) return;
+    for (const misfit of misfits) report(misfit);
+    try {
+      for (const loss of insertLosses(readTexts?.(plain) ?? null, texts, column, path)) report(loss.replace(/^->/, ""));
+    } catch {
+      // Nanoseconds end in the year 2262, but the column has its value.
+    }
+  };
+}
+
+/** A text has all digits of a time. */
+function withTimesAsText(type: SqlType): SqlType {
+  if (type.kind === "ARRAY") return { ...type, items: withTimesAsText(type.items) };
+  if (type.kind === "STRUCT")
+    return { ...type, fields: type.fields.map((field) => ({ ...field, type: withTimesAsText(field.type) })) };
+  return type.kind === "TIME" || type.kind === "TIMESTAMP" ? varchar : type;
+}
