@@ -2,10 +2,11 @@
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { type Logger, messageOf, type Timer, type World } from "@samsa/env";
 import { type Application, type RunOptions, run, type TaskStatus } from "@samsa/streams";
+import { sourcesOf } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { type QueryGraph, queryGraph } from "../../graph/query-graph.ts";
 import { fetchWriterSchemas } from "../../sources/ready-to-write.ts";
-import type { Source } from "../../sources/source.ts";
+import { columnsOf, type Source } from "../../sources/source.ts";
 import { topicUseOf } from "../../users/authorship.ts";
 import type { AclLoader, AuthorAuthorizer } from "../../users/user.ts";
 import { applicationIdOf, groupDelayConfigs } from "./application-id.ts";
@@ -148,6 +149,7 @@ export class RunningQuery {
     const { logger, world } = this.#environment;
     try {
       await this.#requirePermissions();
+      for (const source of sourcesOf(this.#query.plan.step)) requireRegistry(source);
       await this.#readySchema();
       const options = this.#options();
       await this.#hurry(options.applicationId);
@@ -208,4 +210,14 @@ export class RunningQuery {
     });
     this.#restartMs = Math.min(2 * this.#restartMs, restartMsMax);
   }
+}
+
+/** Without a registry, each record would be skipped as invalid. JSON_SR can be read without its schema. */
+function requireRegistry(source: Source): void {
+  const formats = [source.valueFormat, ...(columnsOf(source, "key").length > 0 ? [source.keyFormat] : [])];
+  const format = formats.find(({ name, schemas }) => name !== "JSON_SR" && schemas?.registry.isConfigured === false);
+  if (format !== undefined)
+    throw new Error(
+      `${source.name} has the format ${format.name}, but this server has no schema registry. Start it with --registry.`,
+    );
 }

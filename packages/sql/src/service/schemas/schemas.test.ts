@@ -227,3 +227,15 @@ test("a stream waits for a table's row that is behind an open transaction", asyn
   });
   assert.deepEqual(await joined, { N: 2 });
 });
+
+test("on a server without a registry, a query over Avro fails instead of skipping the records", async () => {
+  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "restarted" };
+  {
+    await using first = await openSql({ ...options, registry: { url } });
+    await first.run`CREATE STREAM encoded (n INT) WITH (KAFKA_TOPIC = 'encoded', PARTITIONS = 1, VALUE_FORMAT = 'AVRO');`;
+    await first.run`CREATE STREAM decoded WITH (VALUE_FORMAT = 'JSON') AS SELECT * FROM encoded;`;
+  }
+  const failure = Promise.withResolvers<string>();
+  await using _second = await openSql({ ...options, logger: { ...silentLogger, error: failure.resolve } });
+  assert.match(await failure.promise, /CSAS_DECODED.*ENCODED.*no schema registry/);
+});
