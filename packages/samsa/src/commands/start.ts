@@ -206,7 +206,7 @@ async function startedNode(
     prepareDirectories(world, config, prepare),
   ]);
   const node = await createNode(world, {
-    ...nodeConfigOf(config, machineName),
+    ...nodeConfigOf(config, machineName, servers.tablesLocation),
     describeServers: () => servers.describe(),
   });
   // Opened before the node starts, because a start may take long and liveness probes must succeed meanwhile.

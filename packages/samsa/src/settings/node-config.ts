@@ -26,9 +26,11 @@ import { replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./sam
 
 /**
  * `config` must be validated (`checkedProperties`). `machineName`: advertised for listeners that are bound to all
- * addresses.
+ * addresses. `tablesLocation`: where the node writes tables, which joining nodes must learn also if no setting names it.
  */
-export function nodeConfigOf(config: BrokerConfig, machineName = hostname()): NodeConfig {
+export function nodeConfigOf(config: BrokerConfig, machineName = hostname(), tablesLocation?: string): NodeConfig {
+  const properties = new Map(config.layers.fixed);
+  if (tablesLocation !== undefined) properties.set(tablesLocationKey, tablesLocation);
   const listeners = readListeners(config);
   const directories = logDirectories(config).map((path) => resolve(path));
   const remoteStorage = remoteStorageOf(config);
@@ -53,18 +55,18 @@ export function nodeConfigOf(config: BrokerConfig, machineName = hostname()): No
     logDirectories: directories,
     metadataLogDirectory: metadataLogDirectory(config),
     ...(remoteStorage === undefined ? {} : { remoteStorage }),
-    tablesFolder: tablesFolderOf(config),
+    tablesFolder: tablesFolderOf(properties),
     comparesDefaults: true,
     requestTimeoutMs: config.number("request.timeout.ms"),
-    properties: config.layers.fixed,
+    properties,
     ...quorumSettings(config),
     ...logSettings(config),
     ...servingSettings(config),
   };
 }
 
-function tablesFolderOf(config: BrokerConfig): string | undefined {
-  const location = config.layers.fixed
+function tablesFolderOf(properties: ReadonlyMap<string, string>): string | undefined {
+  const location = properties
     .get(tablesLocationKey)
     ?.trim()
     .replace(/^file:\/\/(?=\/)/i, "");

@@ -74,3 +74,10 @@ test("samsa.tables.place sets samsa.tables.location, and the later source wins u
   assert.equal(await folderOf({ file, environment: { KAFKA_SAMSA_TABLES_LOCATION: "/variable" } }), "/variable");
   assert.equal(await folderOf({ environment, overrides: ["samsa.tables.location=/override"] }), "/override");
 });
+
+test("a folder of tables that no setting names is reported to joining nodes", () => {
+  const own = settings({});
+  own.delete("samsa.tables.location");
+  const { tablesFolder, properties } = nodeConfigOf(checkedProperties(own).config, "host", "/implicit");
+  assert.deepEqual([tablesFolder, properties?.get("samsa.tables.location")], ["/implicit", "/implicit"]);
+});

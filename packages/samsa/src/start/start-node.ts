@@ -187,7 +187,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       howToSet: (setting) => `the property ${setting}`,
     });
     const nodeConfig = {
-      ...nodeConfigOf(config, await machineNameFor(config)),
+      ...nodeConfigOf(config, await machineNameFor(config), servers.tablesLocation),
       describeServers: () => servers.describe(),
     };
     const node = await explainFailures(world, config, async () => {

@@ -10,6 +10,7 @@ import { sleep } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { addressKeys } from "../definition/define-server.ts";
 import { serverTable } from "../server-table.ts";
+import { type TablesSettings, tablesServer } from "../tables-server/definition.ts";
 import type { MonitoringOptions } from "../watching/watch-requests.ts";
 import { NodeServer, type ServerEnvironment } from "./node-server.ts";
 import { type PlannedServer, planServers } from "./server-plan.ts";
@@ -81,6 +82,12 @@ export class NodeServers {
     this.#isStopping = true;
     const servers = [...this.#servers.values()];
     await Promise.all(servers.map((server) => server.close()));
+  }
+
+  /** Also if no setting names it, as with `--all`. Undefined if the node writes no tables. */
+  get tablesLocation(): string | undefined {
+    const planned = this.#planned.find(({ definition }) => definition.name === tablesServer.name);
+    return (planned?.settings as TablesSettings | undefined)?.place;
   }
 
   /** The URLs of the servers that listen, by name. */

@@ -11,7 +11,7 @@ const world = createRealWorld({ logger: silentLogger });
 /** The Avro integer 7 with schema 1. */
 const reference = readSchemaPrefix(Buffer.from([0, 0, 0, 0, 1, 14]), undefined);
 
-test("a record with a schema is decoded with the cluster's registry, with the node's login", async () => {
+test("a record with a schema is decoded with the cluster's registry, with the node's login", async (context) => {
   await using node = await startNode({ registry: true, users: { anna: "secret" } });
   await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
   const registered = await world.http.request({
@@ -22,6 +22,14 @@ test("a record with a schema is decoded with the cluster's registry, with the no
     responseBytesMax: 10_000,
   });
   assert.equal(registered.status, 200);
+  const withoutLogin = clusterValues(kafka, { brokers: node.bootstrapServers }, world);
+  await assert.rejects(async () => withoutLogin.load(reference), /waits .* requires a password/);
+  // In a mixed cluster, the first response can be from a broker of Apache Kafka, which reports no servers.
+  const send = kafka.cluster.send.bind(kafka.cluster);
+  context.mock.method(kafka.cluster, "send", async (...args: Parameters<typeof send>) => {
+    const response = (await send(...args)) as object;
+    return args[0] === "any" ? { ...response, ofBroker: undefined } : response;
+  });
   const values = clusterValues(kafka, node.clientOptions, world);
   await values.load(reference);
   assert.partialDeepStrictEqual([values.hasRegistry, values.decode(reference)], [true, { plain: 7 }]);

@@ -54,11 +54,10 @@ export function clusterValues(kafka: Kafka, own: KafkaOptions, world: World): Va
 
 async function findRegistry(kafka: Kafka, { sasl, tls }: KafkaOptions): Promise<RegistryOptions | undefined> {
   try {
-    const search = { kind: serverKinds.registry, urlOption: "samsa.tables.registry", isOptional: true };
+    const search = { kind: serverKinds.registry, urlOption: "samsa.tables.registry" };
     const server = await listeningServer(kafka, search).catch(async (error: unknown) => {
-      if (!(error instanceof ServerNotFoundError) || (error.reason !== "none" && error.reason !== "unknown"))
-        throw error;
-      if (error.reason === "none") await refuseFencedBrokers(kafka);
+      if (!(error instanceof ServerNotFoundError) || error.reason !== "none") throw error;
+      await refuseFencedBrokers(kafka);
       return undefined;
     });
     if (server === undefined) return undefined;
