@@ -49,6 +49,9 @@ export interface Column {
   readonly required: boolean;
   readonly type: ColumnType;
   readonly doc?: string;
+  /** Only other engines set defaults. This one is the value in files that do not have the column. */
+  readonly "initial-default"?: unknown;
+  readonly "write-default"?: unknown;
 }
 
 /** A value of a column, in the form of the package `values`. Times are in microseconds. */

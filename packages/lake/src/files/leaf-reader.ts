@@ -2,7 +2,7 @@
 
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from "node:zlib";
 import { integerOfTwosComplement } from "@samsa/values";
-import type { ColumnMetaData, SchemaTree } from "hyparquet";
+import type { ColumnMetaData, SchemaElement, SchemaTree } from "hyparquet";
 import { parquetHeader } from "hyparquet/src/column.js";
 import { DEFAULT_PARSERS } from "hyparquet/src/convert.js";
 import { decompressPage, readDataPage, readDataPageV2 } from "hyparquet/src/datapage.js";
@@ -21,6 +21,16 @@ const compressors = {
 };
 /** By default, a byte order mark at the start of a value would be removed. */
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
+
+export function isSupportedCodec(codec: string): boolean {
+  return codec === "UNCOMPRESSED" || codec === "SNAPPY" || codec in compressors;
+}
+
+/** Iceberg's own unit is microseconds. */
+export function timeUnitOf({ logical_type: logical, converted_type: converted }: SchemaElement): string {
+  if (logical !== undefined && "unit" in logical) return logical.unit;
+  return converted?.endsWith("_MILLIS") === true ? "MILLIS" : "MICROS";
+}
 
 export interface StoredLeaf {
   readonly file: Buffer;
@@ -53,7 +63,7 @@ export class LeafReader {
   /** `part` counts the size of the values that are taken. */
   constructor(leaf: StoredLeaf, type: ColumnType, part: ByteCount) {
     this.#leaf = leaf;
-    this.#cellOf = cellDecoder(type);
+    this.#cellOf = cellDecoder(type, (leaf.path.at(-1) as SchemaTree).element);
     this.#part = part;
     this.#definitionMax = getMaxDefinitionLevel(leaf.path);
     this.#reader = { view: new DataView(leaf.file.buffer, leaf.file.byteOffset, leaf.file.length), offset: 0 };
@@ -127,7 +137,7 @@ export class LeafReader {
 }
 
 /** The file may have a narrower type than the column. */
-function cellDecoder(type: ColumnType): (stored: Stored) => Cell {
+function cellDecoder(type: ColumnType, element: SchemaElement): (stored: Stored) => Cell {
   switch (type) {
     case "string":
       return (stored) => utf8.decode(stored as Uint8Array);
@@ -136,13 +146,33 @@ function cellDecoder(type: ColumnType): (stored: Stored) => Cell {
     case "binary":
       return (stored) => Buffer.from(stored as Uint8Array);
     case "long":
+      return integerOf;
     case "time":
     case "timestamp":
     case "timestamptz":
-      return (stored) => (Number.isSafeInteger(Number(stored)) ? Number(stored) : stored);
+      return timeDecoder(element);
     default:
       return typeof type === "string" && type.startsWith("decimal") ? unscaledOf : (stored) => stored;
   }
+}
+
+function integerOf(stored: Stored): Cell {
+  return Number.isSafeInteger(Number(stored)) ? Number(stored) : stored;
+}
+
+const julianDayOfEpoch = 2_440_588n;
+const microsPerDay = 86_400_000_000n;
+
+/** Imported files can have other units. Nanoseconds are cut, so such files must not be written again. */
+function timeDecoder(element: SchemaElement): (stored: Stored) => Cell {
+  if (element.type === "INT96")
+    return (stored) => {
+      const [day, nanos] = [(stored as bigint) >> 64n, BigInt.asUintN(64, stored as bigint)];
+      return integerOf((day - julianDayOfEpoch) * microsPerDay + nanos / 1000n);
+    };
+  const unit = timeUnitOf(element);
+  if (unit === "MILLIS") return (stored) => integerOf(BigInt(stored as bigint) * 1000n);
+  return unit === "NANOS" ? (stored) => integerOf((stored as bigint) / 1000n) : integerOf;
 }
 
 /** Decimals in bytes are big-endian, in two's complement. */

@@ -143,6 +143,18 @@ export function readManifest(bytes: Buffer): Promise<ManifestEntry[]> {
   return readAvro(bytes);
 }
 
-export function readManifestList(bytes: Buffer): Promise<ManifestFile[]> {
-  return readAvro(bytes);
+/** Older releases of Iceberg's Java library have other names for the counts of files. */
+type OlderCounts = Readonly<Record<`${"added" | "existing" | "deleted"}_data_files_count`, number>>;
+
+export async function readManifestList(bytes: Buffer): Promise<ManifestFile[]> {
+  return (await readAvro<ManifestFile & OlderCounts>(bytes)).map((each) =>
+    each.added_files_count !== undefined
+      ? each
+      : {
+          ...each,
+          added_files_count: each.added_data_files_count,
+          existing_files_count: each.existing_data_files_count,
+          deleted_files_count: each.deleted_data_files_count,
+        },
+  );
 }

@@ -23,12 +23,16 @@ export function readFooter(bytes: Buffer): FileMetaData {
 
 /**
  * Yields the values of each column, for a part of the rows at a time: decoded rows take many times their size in the file.
- * Throws if the file is corrupt, or if its compression is not supported.
+ * Throws if the file is corrupt, or if its compression is not supported. `mappedIds`: for the names in imported files.
  */
-export function* readParquetParts(bytes: Buffer, columns: readonly Column[]): Generator<Cell[][]> {
+export function* readParquetParts(
+  bytes: Buffer,
+  columns: readonly Column[],
+  mappedIds: ReadonlyMap<string, number> = new Map(),
+): Generator<Cell[][]> {
   const footer = readFooter(bytes);
   const part: ByteCount = { bytes: 0 };
-  const readers = new CellReaders(bytes, footer, part).of(columns);
+  const readers = new CellReaders(bytes, footer, part).of(columns, mappedIds);
   for (let remaining = Number(footer.num_rows); remaining > 0; part.bytes = 0) {
     const cells = columns.map((): Cell[] => []);
     for (let rows = 0; remaining > 0 && rows < rowGroupRows && part.bytes < partBytesMax; rows++, remaining--)
@@ -61,14 +65,16 @@ class CellReaders {
     this.#chunkIndexes = new Map(leaves.map((element, index) => [element, index]));
   }
 
-  of(columns: readonly Column[]): readonly ReadCell[] {
+  of(columns: readonly Column[], mappedIds: ReadonlyMap<string, number>): readonly ReadCell[] {
     const root = parquetSchema(this.#footer);
     const byId = new Map(root.children.map((child) => [child.element.field_id, child]));
     // Files that an engine has imported have no ids. They are never written again, but their keys must be found.
     const imported = root.children.filter(({ element }) => element.field_id === undefined);
     return columns.map((column) => {
       const { id, name, type } = column;
-      const node = byId.get(id) ?? imported.find(({ element }) => element.name === name && isRecordColumn(column));
+      const isMapped = ({ element }: SchemaTree) =>
+        mappedIds.has(element.name) ? mappedIds.get(element.name) === id : element.name === name;
+      const node = byId.get(id) ?? (isRecordColumn(column) ? imported.find(isMapped) : undefined);
       if (node !== undefined) return this.#reader([root, node], type);
       return () => {
         this.#part.bytes += cellBytes;

@@ -10,7 +10,7 @@ import { readParquetParts } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
 import { currentManifests, isDeleteManifest, type ListedManifest } from "../table/live-files.ts";
 import { readDeletes } from "../table/row-deletes.ts";
-import { currentSnapshot, type TableMetadata, topicOf } from "../table/table-metadata.ts";
+import { currentSnapshot, mappedIdsOf, type TableMetadata, topicOf } from "../table/table-metadata.ts";
 import type { TableVersions } from "../table/table-versions.ts";
 
 /** For all tables of a node together. A key takes about a hundred bytes. */
@@ -29,6 +29,7 @@ export interface KeyRow {
 interface IndexedFile {
   readonly path: string;
   readonly number: number;
+  readonly isPartitioned: boolean;
   isRead: boolean;
   /** Of each row, 1 if it is deleted. */
   deleted: Uint8Array;
@@ -47,6 +48,8 @@ export class KeyIndex {
   readonly #keysMax: () => number;
   /** Also has locations whose rows are deleted. */
   readonly #locations = new Map<string, number>();
+  /** The earlier rows of keys that have several. Other engines can add rows, and delete them by their values. */
+  readonly #earlier = new Map<string, number[]>();
   readonly #files = new Map<string, IndexedFile>();
   readonly #numbered = new Map<number, IndexedFile>();
   #lastNumber = 0;
@@ -79,13 +82,18 @@ export class KeyIndex {
     if (!descendsFrom(metadata, this.#followed.snapshot)) this.#clear();
     this.#followed = { snapshot, isComplete: false };
     const manifests = await currentManifests(this.#table.warehouse, metadata, this.#manifests);
-    const entries = manifests.filter((each) => !isDeleteManifest(each)).flatMap((each) => each.entries);
-    for (const entry of entries) this.#add(entry);
+    const ofData = manifests.filter((each) => !isDeleteManifest(each));
+    const partitioned = new Set(ofData.flatMap((each) => (each.manifest.partition_spec_id === 0 ? [] : each.entries)));
+    // The newest row of a key is read last.
+    const entries = ofData
+      .flatMap((each) => each.entries)
+      .sort((a, b) => (a.sequence_number ?? 0) - (b.sequence_number ?? 0));
+    for (const entry of entries) this.#add(entry, partitioned.has(entry));
     this.#keepOnly(new Set(entries.map(({ data_file }) => data_file.file_path)));
     await this.#followDeletes(manifests.filter(isDeleteManifest).flatMap((each) => each.entries));
     for (const file of this.#files.values()) {
       if (file.isRead) continue;
-      await this.#read(file);
+      await this.#read(file, metadata);
       try {
         this.makeRoom(0, metadata);
       } catch (error) {
@@ -94,14 +102,22 @@ export class KeyIndex {
         throw error;
       }
     }
+    this.#forgetDeletedEarlierRows();
     this.#manifests = manifests;
     this.#followed.isComplete = true;
   }
 
-  #add({ data_file: { file_path: path, record_count: rows } }: ManifestEntry): void {
+  #add({ data_file: { file_path: path, record_count: rows } }: ManifestEntry, isPartitioned: boolean): void {
     if (this.#files.has(path)) return;
     const none = { unfit: new Uint8Array(), partitions: new Int32Array(), timestampsMs: new Float64Array() };
-    const file = { path, number: ++this.#lastNumber, isRead: false, deleted: new Uint8Array(rows), ...none };
+    const file = {
+      path,
+      number: ++this.#lastNumber,
+      isPartitioned,
+      isRead: false,
+      deleted: new Uint8Array(rows),
+      ...none,
+    };
     this.#files.set(path, file);
     this.#numbered.set(file.number, file);
   }
@@ -119,7 +135,7 @@ export class KeyIndex {
     this.#readDeletes = new Set(entries.map(({ data_file }) => data_file.file_path));
   }
 
-  async #read(file: IndexedFile): Promise<void> {
+  async #read(file: IndexedFile, metadata: TableMetadata): Promise<void> {
     const bytes = await this.#table.warehouse.read(file.path);
     const rows = file.deleted.length;
     const read = {
@@ -128,20 +144,43 @@ export class KeyIndex {
       unfit: new Uint8Array(rows),
     };
     let [position, hasKeys] = [0, false];
-    for (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetParts(bytes, columns)) {
+    for (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetParts(
+      bytes,
+      columns,
+      mappedIdsOf(metadata),
+    )) {
       for (let row = 0; row < keys.length; row++, position++) {
         const [key = null, time = null] = [keys[row], timestamps[row]];
         if (key === null) continue;
+        if (file.isPartitioned) throw partitionedError(metadata);
         hasKeys = true;
         read.partitions[position] = Number(partitions[row]);
         // Without the partition, timestamps must not overrule the order of offsets.
         read.timestampsMs[position] = time === null || partitions[row] === null ? -1 : Number(time) / 1000;
         read.unfit[position] = unfit[row] === null ? 0 : 1;
-        if (file.deleted[position] === 0) this.#locations.set(String(key), file.number * rowsPerFileMax + position);
+        if (file.deleted[position] === 0) this.#locate(String(key), file.number * rowsPerFileMax + position);
       }
     }
     Object.assign(file, hasKeys ? read : { deleted: new Uint8Array() });
     file.isRead = true;
+  }
+
+  #locate(key: string, location: number): void {
+    const before = this.#locations.get(key);
+    this.#locations.set(key, location);
+    if (before === undefined || before === location) return;
+    const earlier = this.#earlier.get(key);
+    if (this.#rowAt(before) === undefined) return;
+    if (earlier === undefined) this.#earlier.set(key, [before]);
+    else earlier.push(before);
+  }
+
+  #forgetDeletedEarlierRows(): void {
+    for (const [key, locations] of this.#earlier) {
+      const live = locations.filter((location) => this.#rowAt(location) !== undefined);
+      if (live.length === 0) this.#earlier.delete(key);
+      else this.#earlier.set(key, live);
+    }
   }
 
   #keepOnly(paths: ReadonlySet<string>): void {
@@ -155,14 +194,27 @@ export class KeyIndex {
 
   #clear(): void {
     this.#keepOnly(new Set());
+    this.#earlier.clear();
     this.#readDeletes.clear();
     this.#manifests = [];
     this.#followed = { snapshot: "", isComplete: false };
   }
 
   find(key: string): KeyRow | undefined {
+    return this.findAll(key).at(-1);
+  }
+
+  /** Returns the rows of the key, with the newest last. */
+  findAll(key: string): readonly KeyRow[] {
     const location = this.#locations.get(key);
-    return location === undefined ? undefined : this.#rowAt(location);
+    const row = location === undefined ? undefined : this.#rowAt(location);
+    const newest = row === undefined ? [] : [row];
+    return (
+      this.#earlier
+        .get(key)
+        ?.flatMap((each) => this.#rowAt(each) ?? [])
+        .concat(newest) ?? newest
+    );
   }
 
   #rowAt(location: number): KeyRow | undefined {
@@ -195,6 +247,15 @@ function descendsFrom(metadata: TableMetadata, ancestor: string): boolean {
   // The count ends the loop if an engine has committed a cycle.
   for (let steps = parents.size; steps > 0 && id !== ancestor && parents.has(id); steps--) id = String(parents.get(id));
   return id === ancestor;
+}
+
+/** A delete file applies only to the data files of its own partition, and Samsa's have none. */
+function partitionedError({ location }: TableMetadata): LakeError {
+  const table = location.slice(location.lastIndexOf("/") + 1);
+  return new LakeError(
+    "refused",
+    `An engine has partitioned the table ${table}, and Samsa cannot replace rows in partitioned files. Remove the partition fields and rewrite the files, or run samsa tables rebuild ${table}.`,
+  );
 }
 
 function fullError(metadata: TableMetadata): LakeError {

@@ -39,8 +39,10 @@ export function latestRecords(
       newest.delete(key);
       continue;
     }
-    deleted.set(row.path, (deleted.get(row.path) ?? new Set()).add(row.position));
-    if (row.isUnfit) unfitDeleted++;
+    for (const { path, position, isUnfit } of index.findAll(key)) {
+      deleted.set(path, (deleted.get(path) ?? new Set()).add(position));
+      if (isUnfit) unfitDeleted++;
+    }
     if (record.isTombstone === true) newest.delete(key);
   }
   index.makeRoom(newKeys, metadata);

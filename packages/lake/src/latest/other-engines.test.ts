@@ -3,12 +3,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { printJson } from "@samsa/values";
+import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { Catalog } from "../catalog/catalog.ts";
 import type { Column, StructColumnType } from "../columns/column.ts";
+import { writeAvro } from "../files/avro-file.ts";
+import { type DataFile, readManifestList, writeManifestList } from "../files/manifest.ts";
 import { mergeFiles } from "../maintenance/merge-files.ts";
+import { removeOrphans } from "../maintenance/remove-orphans.ts";
 import { addedEntry } from "../table/data-files.ts";
-import { currentManifests } from "../table/live-files.ts";
+import { currentManifests, deletedRows } from "../table/live-files.ts";
 import { rolledBackColumns } from "../table/replaced-columns.ts";
 import { storeDeletes } from "../table/row-deletes.ts";
 import { type NewSnapshot, snapshotChange } from "../table/snapshot-changes.ts";
@@ -17,6 +21,7 @@ import { currentSchema, currentSnapshot } from "../table/table-metadata.ts";
 import { applyUpdates, type MetadataUpdate } from "../table/updates.ts";
 import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
 import { tableWarningsOf } from "../topics/commit-warnings.ts";
+import { KeyIndex } from "./key-index.ts";
 
 const record = (key: string, n: number, partition = 0) => ({ key, value: `{"n":${n}}`, partition });
 
@@ -216,4 +221,136 @@ test("a merge keeps the rows that a rollback restores while it runs", async () =
     exclusively: (work) => commit(table, undo).then(work),
   });
   assert.equal((await table.rows()).length, 4);
+});
+
+type ForeignColumn = SchemaElement & { readonly value: unknown };
+
+const keyColumn = (value: string): ForeignColumn => ({ name: "kafka_key", type: "BYTE_ARRAY", field_id: 4, value });
+
+/** Stores a file of another engine with one row. */
+async function foreignFile(table: MemoryTable, name: string, columns: readonly ForeignColumn[]): Promise<DataFile> {
+  const elements = columns.map(({ value: _, ...element }) => ({ ...element, repetition_type: "OPTIONAL" as const }));
+  const schema = [{ name: "root", num_children: columns.length }, ...elements];
+  const columnData = columns.map(({ name, value }) => ({ name, data: [value] }));
+  const bytes = Buffer.from(parquetWriteBuffer({ columnData, schema }));
+  const path = `${(await table.metadata()).location}/data/${name}.parquet`;
+  await table.store.warehouse.write(path, bytes);
+  const file = { content: 0, file_path: path, file_format: "PARQUET", partition: {}, record_count: 1 };
+  return { ...file, file_size_in_bytes: bytes.length };
+}
+
+test("merging and widening leave the files whose rows have a column's default value", async () => {
+  const table = new MemoryTable();
+  for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
+  const earlier = await filePaths(table);
+  const added = { id: 100, name: "country", required: false, type: "string", "initial-default": "NO" } as const;
+  const fields = [...currentSchema(await table.metadata()).fields, added];
+  await commitInCatalog(table, [
+    { action: "add-schema", schema: { type: "struct", "schema-id": -1, fields } },
+    { action: "set-current-schema", "schema-id": -1 },
+  ]);
+  for (const n of [5, 6, 7, 0.5]) await table.send(record("a", n));
+  assert.equal(await table.merge(), 4);
+  assert.deepEqual(
+    (await filePaths(table)).filter((path) => earlier.includes(path)),
+    earlier,
+  );
+});
+
+for (const [fault, column, isMerged] of [
+  ["no field ids", { name: "n", type: "INT64", value: 1n }, false],
+  ["milliseconds", { name: "t", field_id: 3, type: "INT64", converted_type: "TIMESTAMP_MILLIS", value: 1n }, false],
+  ["another type", { name: "k", field_id: 2, type: "DOUBLE", value: 1 }, false],
+  ["a narrower type", { name: "k", field_id: 2, type: "INT32", value: 1 }, true],
+] as const)
+  test(`merging and widening ${isMerged ? "rewrite" : "leave"} another engine's file with ${fault}`, async () => {
+    const table = new MemoryTable();
+    for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
+    const file = await foreignFile(table, "foreign", [column]);
+    await commitFiles(table, { entries: [addedEntry(file)] });
+    assert.equal(await table.merge(), isMerged ? 5 : 4);
+    await table.send(record("a", 0.5));
+    assert.equal((await filePaths(table)).includes(file.file_path), !isMerged);
+  });
+
+test("a merge keeps a delete file without Iceberg's field ids", async () => {
+  const table = new MemoryTable();
+  for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
+  const file = await foreignFile(table, "deletes", [
+    { name: "file_path", type: "BYTE_ARRAY", value: (await filePaths(table))[0] },
+    { name: "pos", type: "INT64", value: 0n },
+  ]);
+  await commitFiles(table, { entries: [], deletes: [addedEntry({ ...file, content: 1 })] });
+  await table.merge();
+  assert.ok((await filePaths(table)).includes(file.file_path));
+});
+
+test("a record replaces all rows of its key after an engine has added one", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(record("a", 1));
+  // After an upsert with an equality delete, the index also sees both rows.
+  await commitFiles(table, { entries: [addedEntry(await foreignFile(table, "upsert", [keyColumn("a")]))] });
+  await table.send(record("a", 2));
+  assert.deepEqual(await table.rows(), [{ n: 2 }]);
+  await table.send(record("a", 3));
+  const { warehouse } = table.store;
+  const deleted = await deletedRows(warehouse, await currentManifests(warehouse, await table.metadata()));
+  assert.equal(deleted?.size, 3);
+});
+
+test("the key index reads an imported file with a renamed key column and times in milliseconds", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(record("a", 1));
+  const mapping = printJson([{ "field-id": 4, names: ["kafka_key", "id"] }]);
+  await commit(table, [{ action: "set-properties", updates: { "schema.name-mapping.default": mapping } }]);
+  const file = await foreignFile(table, "imported", [
+    { name: "id", type: "BYTE_ARRAY", value: "b" },
+    { name: "kafka_partition", type: "INT32", value: 1 },
+    { name: "kafka_timestamp", type: "INT64", converted_type: "TIMESTAMP_MILLIS", value: 5000n },
+  ]);
+  await commitFiles(table, { entries: [addedEntry(file)] });
+  const index = new KeyIndex(table.store, () => 10);
+  await index.follow(await table.metadata());
+  assert.equal(index.find("b")?.timestampMs, 5000);
+});
+
+test("a latest-row table stops if an engine has moved keys into partitioned files", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(record("a", 1));
+  const { warehouse } = table.store;
+  const { "manifest-list": list } = currentSnapshot(await table.metadata()) ?? assert.fail();
+  const manifests = (await readManifestList(await warehouse.read(list))).map((each) => ({
+    ...each,
+    partition_spec_id: 1,
+  }));
+  await warehouse.write(list, await writeManifestList(manifests, { id: 1, parentId: undefined, sequenceNumber: 1 }));
+  await assert.rejects(table.send(record("a", 2)), /partitioned.*samsa tables rebuild/);
+});
+
+test("a table with format version 3 gets no snapshot", async () => {
+  const table = new MemoryTable();
+  const metadata = { ...(await table.metadata()), "format-version": 3 };
+  const snapshot = { operation: "append", entries: [], schema: currentSchema(metadata), nowMs: 1 } as const;
+  await assert.rejects(snapshotChange({ warehouse: table.store.warehouse, random }, metadata, snapshot), /version 3/);
+});
+
+test("a manifest list with the field names of older Java releases has its counts", async () => {
+  const counts = { added_data_files_count: 1, existing_data_files_count: 2, deleted_data_files_count: 3 };
+  const fields = Object.keys(counts).map((name) => ({ name, type: "int" }));
+  const [read] = await readManifestList(
+    await writeAvro({ type: "record", name: "manifest_file", fields }, [counts], {}),
+  );
+  assert.deepEqual([read?.added_files_count, read?.existing_files_count, read?.deleted_files_count], [1, 2, 3]);
+});
+
+test("no file is deleted while the table has gc.enabled=false", async () => {
+  const table = new MemoryTable();
+  await table.send(record("a", 1));
+  const { warehouse } = table.store;
+  await storeDeletes({ warehouse, random }, (await table.metadata()).location, new Map([["a", new Set([0])]]), 1);
+  for (const isEnabled of [false, true]) {
+    await commit(table, [{ action: "set-properties", updates: { "gc.enabled": String(isEnabled) } }]);
+    const removed = await removeOrphans(warehouse, new StoredVersions(warehouse, memoryTopic), 2 * 86_400_000);
+    assert.equal(removed > 0, isEnabled);
+  }
 });

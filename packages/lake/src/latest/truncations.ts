@@ -6,6 +6,7 @@ import { recordColumns } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
 import { currentManifests, deletedRows, isDeleteManifest } from "../table/live-files.ts";
+import { mappedIdsOf } from "../table/table-metadata.ts";
 import type { LatestRecords } from "./latest-records.ts";
 import type { LatestTable } from "./unchanged-values.ts";
 
@@ -44,6 +45,7 @@ export async function withTruncatedRows(
     for (const [partitions = [], times = [], unfit = []] of readParquetParts(
       await warehouse.read(file.file_path),
       columns,
+      mappedIdsOf(metadata),
     )) {
       for (let row = 0; row < partitions.length; row++, position++) {
         const origin = { partition: Number(partitions[row]), offset: -1, timestampMs: Number(times[row]) / 1000 };

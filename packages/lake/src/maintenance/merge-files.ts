@@ -13,6 +13,7 @@ import { addedEntry, storeDataFile } from "../table/data-files.ts";
 import {
   currentManifests,
   deletedRows,
+  inexactFiles,
   isDeleteManifest,
   isRewritable,
   type ListedManifest,
@@ -54,7 +55,7 @@ export async function mergeFiles(options: MergeOptions): Promise<number> {
   const deleted = await deletedRows(warehouse, manifests);
   if (deleted === undefined) return 0;
   const files = manifests.filter((each) => !isDeleteManifest(each)).flatMap(({ entries }) => entries);
-  const chosen = filesToMerge(files.filter(isRewritable(version.metadata)), deleted);
+  const chosen = await chooseFiles(options, version.metadata, files, deleted);
   const filesOfDeletes = manifests.filter(isDeleteManifest).reduce((sum, { entries }) => sum + entries.length, 0);
   // Spark leaves the deletes of the files that it has merged, and the table's count of rows is too low until they are gone.
   const paths = new Set(files.map(({ data_file }) => data_file.file_path));
@@ -68,6 +69,22 @@ export async function mergeFiles(options: MergeOptions): Promise<number> {
     } catch (error) {
       if (!(error instanceof LakeError) || error.problem !== "conflict" || conflicts === conflictsMax) throw error;
     }
+  }
+}
+
+/** Only the chosen files are read for their footers. */
+async function chooseFiles(
+  { warehouse }: MergeOptions,
+  metadata: TableMetadata,
+  files: readonly ManifestEntry[],
+  deleted: DeletedRows,
+): Promise<readonly ManifestEntry[]> {
+  const candidates = new Set(files.filter(isRewritable(metadata)));
+  for (;;) {
+    const chosen = filesToMerge([...candidates], deleted);
+    const inexact = await inexactFiles(warehouse, metadata, chosen);
+    if (inexact.length === 0) return chosen;
+    for (const entry of inexact) candidates.delete(entry);
   }
 }
 

@@ -16,7 +16,9 @@ const deletedAtOnce = 100;
 export async function removeOrphans(warehouse: Warehouse, versions: TableVersions, nowMs: number): Promise<number> {
   const version = await versions.load();
   if (version === undefined) return 0;
-  const { location, snapshots } = version.metadata;
+  const { location, snapshots, properties } = version.metadata;
+  // Snapshots that this metadata does not list may need the files, such as those in Nessie's branches.
+  if (properties["gc.enabled"]?.toLowerCase() === "false") return 0;
   const needed = new Set<string>();
   for (const { "manifest-list": list } of snapshots) {
     needed.add(list);

@@ -14,7 +14,14 @@ import { entryStatus } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
 import type { TableAccess } from "../table/append-rows.ts";
 import { addedEntry, storeDataFile } from "../table/data-files.ts";
-import { currentManifests, deletedRows, isDeleteManifest, isRewritable, liveRows } from "../table/live-files.ts";
+import {
+  currentManifests,
+  deletedRows,
+  inexactFiles,
+  isDeleteManifest,
+  isRewritable,
+  liveRows,
+} from "../table/live-files.ts";
 import { replacementProperties } from "../table/replaced-columns.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
 import { currentSchema, currentSnapshot, nextSchemaId, type TypeMappingVersion } from "../table/table-metadata.ts";
@@ -33,7 +40,11 @@ export function widerTypes(
   const present = new Map(
     columns.flatMap((column) => {
       const { name, type } = column;
-      return typeof type === "string" && !isRecordColumn(column) && !listed.has(name) ? [[name, type] as const] : [];
+      // A default value has the form of its column's type.
+      const hasDefault = (column["initial-default"] ?? column["write-default"] ?? null) !== null;
+      return typeof type === "string" && !hasDefault && !isRecordColumn(column) && !listed.has(name)
+        ? [[name, type] as const]
+        : [];
     }),
   );
   const found = new Map<string, PrimitiveType>();
@@ -74,6 +85,7 @@ export async function widenColumns(
   const bytes = old.reduce((sum, { data_file }) => sum + data_file.file_size_in_bytes, 0);
   const isLarge = Number(snapshot?.summary["total-records"] ?? 0) > rowsMax || bytes > bytesMax;
   if (deleted === undefined || isLarge || !old.every(isRewritable(metadata))) return new Set(types.keys());
+  if ((await inexactFiles(warehouse, metadata, old)).length > 0) return new Set(types.keys());
   let lastId = metadata["last-column-id"];
   const columns = currentSchema(metadata).fields.map((column): Column => {
     const type = types.get(column.name);

@@ -1,5 +1,6 @@
 /** The files of a snapshot. */
 import { type Cell, type Column, childrenOf, isSupported } from "../columns/column.ts";
+import { isReadExactly } from "../files/foreign-files.ts";
 import {
   entryStatus,
   type ManifestEntry,
@@ -8,10 +9,16 @@ import {
   readManifest,
   readManifestList,
 } from "../files/manifest.ts";
-import { readParquetParts } from "../files/read-parquet.ts";
+import { readFooter, readParquetParts } from "../files/read-parquet.ts";
 import { fileCreationMs } from "./file-names.ts";
 import { type DeletedRows, readDeletes } from "./row-deletes.ts";
-import { currentSchema, currentSnapshot, type Snapshot, type TableMetadata } from "./table-metadata.ts";
+import {
+  currentSchema,
+  currentSnapshot,
+  nameMappingProperty,
+  type Snapshot,
+  type TableMetadata,
+} from "./table-metadata.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 export interface ListedManifest {
@@ -83,20 +90,45 @@ export function isDeleteManifest({ manifest }: ListedManifest): boolean {
   return manifest.content !== manifestContent.data;
 }
 
-/** Returns a test for data files whose rows can be written again without a loss. */
+/** Returns a test for data files whose rows can be written again without a loss. `inexactFiles` must follow it. */
 export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) => boolean {
-  const unsupported = new Set(idsOf(currentSchema(metadata).fields.filter((column) => !isSupported(column))));
-  // Imported files have no field ids, and can have other units of time. Engines set this property when they import one.
-  const readsForeignFiles = unsupported.size === 0 && metadata.properties["schema.name-mapping.default"] === undefined;
+  const { fields } = currentSchema(metadata);
+  const unsupported = new Set(idsOf(fields.filter((column) => !isSupported(column))));
+  const withDefaults = withNested(fields.filter(isSupported))
+    .filter((column) => (column["initial-default"] ?? null) !== null)
+    .map((column) => idsOf([column]));
+  // Imported files have no field ids, and can have other units of time.
+  const readsForeignFiles = unsupported.size === 0 && metadata.properties[nameMappingProperty] === undefined;
   return ({ data_file: { file_path: path, file_format: format, column_sizes: sizes } }) => {
+    // The rows of a file without such a column have its default value, and would get NULL.
+    if (!withDefaults.every((ids) => sizes?.some(({ key }) => ids.includes(key)))) return false;
     if (fileCreationMs(path) === undefined) return readsForeignFiles && format.toUpperCase() === "PARQUET";
     // A nested column can have become unsupported after Samsa wrote it. Files without sizes have no nested columns.
     return !sizes?.some(({ key }) => unsupported.has(key));
   };
 }
 
+/** Returns those files of other engines whose footers show that values would change. Rejects with `ObjectStoreError`. */
+export async function inexactFiles(
+  warehouse: Warehouse,
+  metadata: TableMetadata,
+  entries: readonly ManifestEntry[],
+): Promise<readonly ManifestEntry[]> {
+  const inexact: ManifestEntry[] = [];
+  for (const entry of entries) {
+    const { file_path: path } = entry.data_file;
+    if (fileCreationMs(path) !== undefined) continue;
+    if (!isReadExactly(readFooter(await warehouse.read(path)), currentSchema(metadata).fields)) inexact.push(entry);
+  }
+  return inexact;
+}
+
+function withNested(columns: readonly Column[]): readonly Column[] {
+  return columns.flatMap((column) => [column, ...withNested(childrenOf(column.type))]);
+}
+
 function idsOf(columns: readonly Column[]): readonly number[] {
-  return columns.flatMap(({ id, type }) => [id, ...idsOf(childrenOf(type))]);
+  return withNested(columns).map(({ id }) => id);
 }
 
 /** Yields the rows of a data file, except those at the positions `gone`, in parts. Throws if the file is corrupt. */

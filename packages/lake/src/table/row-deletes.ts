@@ -27,6 +27,8 @@ export async function readDeletes(
 ): Promise<boolean> {
   if (content !== positionDeletes || file_format.toUpperCase() !== "PARQUET") return false;
   const [paths = [], positions = []] = readParquet(await warehouse.read(file_path), columns);
+  // The file does not have Iceberg's field ids.
+  if (paths.includes(null) || positions.includes(null)) return false;
   for (const [index, path] of paths.entries()) deleted(String(path), Number(positions[index]));
   return true;
 }

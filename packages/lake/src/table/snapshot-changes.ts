@@ -11,6 +11,7 @@ import {
   writeManifest,
   writeManifestList,
 } from "../files/manifest.ts";
+import { LakeError } from "../lake-error.ts";
 import { fileId } from "./file-names.ts";
 import { currentSnapshot, type Snapshot, type TableMetadata, type TableSchema } from "./table-metadata.ts";
 import type { CommitRequirement, MetadataUpdate } from "./updates.ts";
@@ -33,12 +34,18 @@ export interface SnapshotChange {
   readonly updates: readonly MetadataUpdate[];
 }
 
-/** Rejects with `ObjectStoreError`. */
+/** Rejects with `ObjectStoreError`, or with `LakeError` if another catalog has upgraded the table. */
 export async function snapshotChange(
   { warehouse, random }: { readonly warehouse: Warehouse; readonly random: Random },
   metadata: TableMetadata,
   { operation, entries, deletes = [], schema, replaced = new Set(), nowMs }: NewSnapshot,
 ): Promise<SnapshotChange> {
+  // Version 3 needs row ids, and its readers ignore position deletes for a file that has a deletion vector.
+  if (metadata["format-version"] > 2)
+    throw new LakeError(
+      "refused",
+      `The table at ${metadata.location} has format version ${metadata["format-version"]}, and Samsa writes only version 2. samsa topics alter with --table-name starts another table.`,
+    );
   const id = random.bytes(8).readBigInt64BE() & (2n ** 63n - 1n);
   const parent = currentSnapshot(metadata);
   const parentId = parent?.["snapshot-id"];

@@ -58,6 +58,9 @@ const mappingProperty = "samsa.columns";
 /** The number of rows with something in `kafka_unfit`. */
 export const unfitProperty = "samsa.unfit.rows";
 
+/** Engines set it when they import a file, which has no field ids. */
+export const nameMappingProperty = "schema.name-mapping.default";
+
 /** How the types of records become those of columns. A table keeps the mapping with which it was created. */
 export type TypeMappingVersion = 1 | 2;
 
@@ -107,6 +110,14 @@ export function currentSchema(metadata: TableMetadata): TableSchema {
   const schema = metadata.schemas.find((each) => each["schema-id"] === metadata["current-schema-id"]);
   if (schema === undefined) throw new Error(`the table at ${metadata.location} has no current schema`);
   return schema;
+}
+
+/** The ids of the columns in imported files, by their names. */
+export function mappedIdsOf({ properties }: TableMetadata): ReadonlyMap<string, number> {
+  const fields: readonly { readonly "field-id"?: number; readonly names?: readonly string[] }[] = JSON.parse(
+    properties[nameMappingProperty] ?? "[]",
+  );
+  return new Map(fields.flatMap(({ "field-id": id = -1, names = [] }) => names.map((name) => [name, id] as const)));
 }
 
 export function nextSchemaId({ schemas }: TableMetadata): number {
