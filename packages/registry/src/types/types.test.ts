@@ -139,7 +139,7 @@ const missing: Readonly<Record<SchemaType, RegExp>> = {
 };
 
 for (const schemaType of ["AVRO", "JSON", "PROTOBUF"] as const)
-  test(`${schemaType}: the extremes of each type arrive equal through a generated schema, or are refused`, () => {
+  test(`${schemaType}: boundary values round-trip through a generated schema, and unsupported types throw`, () => {
     for (const { name, type, values } of extremes) {
       const row: Type = { kind: "struct", fields: [{ name, type }] };
       const write = () => schemaText(schemaType, row, { dialect: "ksqldb" });

@@ -28,7 +28,7 @@ test("a consumer reads all partitions to their end, and a group continues there"
     assert.equal(await readToEnd({ partitions: [{ topic: "orders", partition: 0, offset: 99 }] }), "0123", "a reset");
   }));
 
-test("markers and aborted records at the end of a partition do not keep the loop waiting", () =>
+test("a consumer that reads to the end finishes when the last records are markers or aborted", () =>
   scene.play(async () => {
     await scene.createTopic("payments", 0);
     await using producer = scene.kafka.producer({ transactionalId: "payments" });

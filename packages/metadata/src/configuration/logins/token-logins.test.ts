@@ -40,7 +40,7 @@ const signed = {
   "sasl.oauthbearer.jwks.endpoint.url": keysUrl,
 };
 
-test("signed OAUTHBEARER tokens are validated according to the listener's config", () => {
+test("a listener's OAUTHBEARER settings are parsed into JWKS URL, issuer, audiences and clock skew", () => {
   const config = configOf({
     ...signed,
     [`${atListener}.sasl.oauthbearer.expected.audience`]: "kafka,all",

@@ -10,7 +10,7 @@ const keyOf = (group: number, order: number): Buffer => Buffer.from([group, orde
 const namesOf = (rows: Iterable<Row>): string[] =>
   Array.from(rows, ([key, { value }]) => `${key.toString("hex")}=${value}`);
 
-test("after random puts and deletes, in-memory rows are sorted by key bytes, within and across groups", () => {
+test("after random puts and deletes, range scans of an in-memory store return rows in key order", () => {
   const { random } = createSimulation({ seed: 5 }).world("rows");
   const rows = new MemoryRows(() => 1);
   const expected = new Map<string, string>();
