@@ -63,7 +63,7 @@ function scalarDecoder(type: ScalarType): Decode {
     case "numeric":
       return numericDecoder(type);
     case "uuid":
-      return decodeUuid;
+      return (plain) => decodeUuid(plain, type.encoding === "bytes");
     case "bytes":
       return bytesDecoder(type);
     case "date":
@@ -76,9 +76,11 @@ function scalarDecoder(type: ScalarType): Decode {
   }
 }
 
-function decodeUuid(plain: unknown): string | Misfit {
-  const isBytes = ArrayBuffer.isView(plain) && plain.byteLength === 16;
-  const hex = isBytes ? Buffer.from(plain as Uint8Array).toString("hex") : undefined;
+function decodeUuid(plain: unknown, mayBeBase64: boolean): string | Misfit {
+  // In JSON, the 16 bytes are 24 characters of base64.
+  const bytes = typeof plain === "string" && mayBeBase64 ? bytesOfText(plain, "base64") : plain;
+  const isBytes = ArrayBuffer.isView(bytes) && bytes.byteLength === 16;
+  const hex = isBytes ? Buffer.from(bytes as Uint8Array).toString("hex") : undefined;
   const text = hex?.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") ?? plain;
   return typeof text === "string" && uuidPattern.test(text) ? text.toLowerCase() : new Misfit(plain, "is not a UUID");
 }
