@@ -27,6 +27,8 @@ export interface PersistentQuery {
    */
   readonly starts?: StartOffsets;
   readonly isPaused: boolean;
+  /** Set if this server cannot execute a statement that replaces the query. The query does not run here then. */
+  readonly outdatedBecause?: string;
   /** That of the statement that created the query, also after CREATE OR REPLACE. */
   readonly version: StatementVersion;
   /** The query only materializes the rows of the table `into` for lookups, and writes nothing. */

@@ -12,6 +12,7 @@ import {
   type StatementOutcome,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
+import { withOutdatedQuery } from "../catalogue/outdated-query.ts";
 import { defaultFormats } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
@@ -167,6 +168,8 @@ export class ServiceState {
     });
     if (Error.isError(outcome)) {
       this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);
+      this.#catalogue = withOutdatedQuery(this.#catalogue, text, outcome);
+      if (this.#isReplayed) this.#follow();
       return outcome;
     }
     if (!this.#isReplayed)

@@ -94,7 +94,7 @@ export class RemoteRegistry implements SchemaRegistry {
 
   #connected(): { readonly api: RegistryApi; readonly store: SchemaStore } {
     if (this.#client !== undefined) return this.#client;
-    throw new Error("This server has no schema registry. Set ksql.schema.registry.url.");
+    throw new Error("This server has no schema registry. Start it with --registry.");
   }
 }
 

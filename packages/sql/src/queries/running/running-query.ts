@@ -9,6 +9,7 @@ import { fetchWriterSchemas } from "../../sources/ready-to-write.ts";
 import { columnsOf, type Source } from "../../sources/source.ts";
 import { topicUseOf } from "../../users/authorship.ts";
 import type { AclLoader, AuthorAuthorizer } from "../../users/user.ts";
+import { typeText } from "../../values/sql-type.ts";
 import { applicationIdOf, groupDelayConfigs } from "./application-id.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { runSettings } from "./run-settings.ts";
@@ -149,7 +150,8 @@ export class RunningQuery {
     const { logger, world } = this.#environment;
     try {
       await this.#requirePermissions();
-      for (const source of sourcesOf(this.#query.plan.step)) requireRegistry(source);
+      if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
+      for (const source of sourcesOf(this.#query.plan.step)) requireRegistry(source, this.#query);
       await this.#readySchema();
       const options = this.#options();
       await this.#hurry(options.applicationId);
@@ -212,10 +214,17 @@ export class RunningQuery {
   }
 }
 
-/** Without a registry, each record would be skipped as invalid. JSON_SR can be read without its schema. */
-function requireRegistry(source: Source): void {
+/**
+ * Without a registry, records would be skipped as invalid, or times read in the wrong unit. Earlier releases read
+ * JSON_SR without its schema, so their queries still run if no column depends on an encoding.
+ */
+function requireRegistry(source: Source, { version }: PersistentQuery): void {
+  const isEncoded = source.columns.some(({ type }) => /\b(?:TIME|DATE|DECIMAL|BYTES)/.test(typeText(type)));
+  const readsPlainJson = version < 3 && source.envelope === undefined && !isEncoded;
   const formats = [source.valueFormat, ...(columnsOf(source, "key").length > 0 ? [source.keyFormat] : [])];
-  const format = formats.find(({ name, schemas }) => name !== "JSON_SR" && schemas?.registry.isConfigured === false);
+  const format = formats.find(
+    ({ name, schemas }) => schemas?.registry.isConfigured === false && !(name === "JSON_SR" && readsPlainJson),
+  );
   if (format !== undefined)
     throw new Error(
       `${source.name} has the format ${format.name}, but this server has no schema registry. Start it with --registry.`,

@@ -11,6 +11,7 @@ import { Registry } from "@samsa/registry";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createAuthenticator, createRegistryServer } from "@samsa/servers/registry";
 import { startNode } from "samsa";
+import { scalar } from "../../functions/sql-function.ts";
 import { openSql } from "../../program/open-sql.ts";
 
 const node = await startNode({
@@ -228,14 +229,31 @@ test("a stream waits for a table's row that is behind an open transaction", asyn
   assert.deepEqual(await joined, { N: 2 });
 });
 
-test("on a server without a registry, a query over Avro fails instead of skipping the records", async () => {
-  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "restarted" };
+for (const format of ["AVRO", "JSON_SR"]) {
+  test(`on a server without a registry, a query over ${format} fails instead of skipping or changing records`, async () => {
+    const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: format };
+    {
+      await using first = await openSql({ ...options, registry: { url } });
+      const topic = `encoded-${format}`;
+      await first.run`CREATE STREAM encoded (n INT) WITH (KAFKA_TOPIC = ${topic}, PARTITIONS = 1, VALUE_FORMAT = ${format});`;
+      await first.run`CREATE STREAM decoded WITH (VALUE_FORMAT = 'JSON') AS SELECT * FROM encoded;`;
+    }
+    const failure = Promise.withResolvers<string>();
+    await using _second = await openSql({ ...options, logger: { ...silentLogger, error: failure.resolve } });
+    assert.match(await failure.promise, /CSAS_DECODED.*ENCODED.*no schema registry/);
+  });
+}
+
+test("on a server without the function of a replaced query, the query fails instead of running its old version", async () => {
+  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "replaced" };
   {
-    await using first = await openSql({ ...options, registry: { url } });
-    await first.run`CREATE STREAM encoded (n INT) WITH (KAFKA_TOPIC = 'encoded', PARTITIONS = 1, VALUE_FORMAT = 'AVRO');`;
-    await first.run`CREATE STREAM decoded WITH (VALUE_FORMAT = 'JSON') AS SELECT * FROM encoded;`;
+    await using first = await openSql({ ...options, functions: [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")] });
+    await first.run`CREATE STREAM cards (card VARCHAR) WITH (KAFKA_TOPIC = 'cards', PARTITIONS = 1, VALUE_FORMAT = 'JSON');`;
+    await first.run`CREATE STREAM shown AS SELECT card FROM cards;`;
+    await first.run`CREATE OR REPLACE STREAM shown AS SELECT HIDE(card) AS card FROM cards;`;
   }
   const failure = Promise.withResolvers<string>();
-  await using _second = await openSql({ ...options, logger: { ...silentLogger, error: failure.resolve } });
-  assert.match(await failure.promise, /CSAS_DECODED.*ENCODED.*no schema registry/);
+  const error = (message: string) => message.startsWith("CSAS_SHOWN") && failure.resolve(message);
+  await using _second = await openSql({ ...options, logger: { ...silentLogger, error } });
+  assert.match(await failure.promise, /replaced by a statement that this server cannot execute.*HIDE/);
 });
