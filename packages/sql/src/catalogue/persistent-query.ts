@@ -27,7 +27,7 @@ export interface PersistentQuery {
    */
   readonly starts?: StartOffsets;
   readonly isPaused: boolean;
-  /** Set if this server cannot execute a statement that replaces the query. The query does not run here then. */
+  /** Set if this server cannot execute a statement that the query depends on. The query does not run here then. */
   readonly outdatedBecause?: string;
   /** That of the statement that created the query, also after CREATE OR REPLACE. */
   readonly version: StatementVersion;

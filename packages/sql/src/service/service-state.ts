@@ -12,7 +12,7 @@ import {
   type StatementOutcome,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
-import { withOutdatedQuery } from "../catalogue/outdated-query.ts";
+import { OutdatedSources } from "../catalogue/outdated-sources.ts";
 import { defaultFormats } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
@@ -54,6 +54,7 @@ export class ServiceState {
   readonly #permissionWatcher: PermissionWatcher | undefined;
   /** Queries that ended before this server started. */
   readonly #endedBefore = new Set<string>();
+  readonly #outdated = new OutdatedSources();
   #catalogue: Catalogue = emptyCatalogue;
   #isReplayed = false;
 
@@ -168,14 +169,15 @@ export class ServiceState {
     });
     if (Error.isError(outcome)) {
       this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);
-      this.#catalogue = withOutdatedQuery(this.#catalogue, text, outcome);
+      this.#catalogue = this.#outdated.afterFailure(this.#catalogue, text, outcome);
       if (this.#isReplayed) this.#follow();
       return outcome;
     }
     if (!this.#isReplayed)
       for (const id of this.#catalogue.queries.keys())
         if (!outcome.catalogue.queries.has(id)) this.#endedBefore.add(id);
-    this.#catalogue = withAuthor(author, this.#catalogue, outcome.catalogue);
+    const changed = withAuthor(author, this.#catalogue, outcome.catalogue);
+    this.#catalogue = this.#outdated.afterSuccess(this.#catalogue, changed);
     if (this.#isReplayed) this.#follow();
     return outcome;
   }

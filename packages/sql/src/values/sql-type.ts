@@ -64,3 +64,11 @@ export function typeText(type: SqlType): string {
 export function isSameType(one: SqlType, other: SqlType): boolean {
   return typeText(one) === typeText(other);
 }
+
+/** Whether JSON has several forms for values of the type, so that only a schema says how to read them. */
+export function needsEncoding(type: SqlType): boolean {
+  if (type.kind === "ARRAY") return needsEncoding(type.items);
+  if (type.kind === "MAP") return needsEncoding(type.values);
+  if (type.kind === "STRUCT") return type.fields.some((field) => needsEncoding(field.type));
+  return ["DATE", "TIME", "TIMESTAMP", "DECIMAL", "BYTES"].includes(type.kind);
+}

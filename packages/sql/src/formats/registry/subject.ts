@@ -7,6 +7,7 @@ import type { RecordOrigin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
 import { readSchemaPrefix, Slab, type StoredSchema, schemaWriterOf } from "@samsa/registry/values";
+import { needsEncoding } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { type DecodedDocument, documentReader, memoizeByType, withHeaderTypes } from "../documents.ts";
 import { jsonFormat } from "../json.ts";
@@ -111,6 +112,8 @@ export class Subject {
       try {
         return readingOf(this.registry.get(key)).type;
       } catch {
+        if (columns.some(({ type }) => needsEncoding(type)))
+          options.report?.(`the schema ${key} is not available, so times, decimals and bytes may be wrong`);
         return undefined;
       }
     };

@@ -9,7 +9,7 @@ import { fetchWriterSchemas } from "../../sources/ready-to-write.ts";
 import { columnsOf, type Source } from "../../sources/source.ts";
 import { topicUseOf } from "../../users/authorship.ts";
 import type { AclLoader, AuthorAuthorizer } from "../../users/user.ts";
-import { typeText } from "../../values/sql-type.ts";
+import { needsEncoding } from "../../values/sql-type.ts";
 import { applicationIdOf, groupDelayConfigs } from "./application-id.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { runSettings } from "./run-settings.ts";
@@ -219,7 +219,7 @@ export class RunningQuery {
  * JSON_SR without its schema, so their queries still run if no column depends on an encoding.
  */
 function requireRegistry(source: Source, { version }: PersistentQuery): void {
-  const isEncoded = source.columns.some(({ type }) => /\b(?:TIME|DATE|DECIMAL|BYTES)/.test(typeText(type)));
+  const isEncoded = source.columns.some(({ type }) => needsEncoding(type));
   const readsPlainJson = version < 3 && source.envelope === undefined && !isEncoded;
   const formats = [source.valueFormat, ...(columnsOf(source, "key").length > 0 ? [source.keyFormat] : [])];
   const format = formats.find(

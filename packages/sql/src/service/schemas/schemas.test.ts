@@ -244,16 +244,26 @@ for (const format of ["AVRO", "JSON_SR"]) {
   });
 }
 
-test("on a server without the function of a replaced query, the query fails instead of running its old version", async () => {
+test("on a server without a function, the queries that depend on a statement with it fail", async () => {
   const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "replaced" };
   {
     await using first = await openSql({ ...options, functions: [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")] });
     await first.run`CREATE STREAM cards (card VARCHAR) WITH (KAFKA_TOPIC = 'cards', PARTITIONS = 1, VALUE_FORMAT = 'JSON');`;
-    await first.run`CREATE STREAM shown AS SELECT card FROM cards;`;
-    await first.run`CREATE OR REPLACE STREAM shown AS SELECT HIDE(card) AS card FROM cards;`;
+    await first.run`CREATE STREAM added AS SELECT card FROM cards;`;
+    await first.run`CREATE OR REPLACE STREAM added AS SELECT HIDE(card) AS card FROM cards;`;
+    await first.run`CREATE STREAM removed AS SELECT HIDE(card) AS card FROM cards;`;
+    await first.run`CREATE OR REPLACE STREAM removed AS SELECT card FROM cards;`;
+    await first.run`CREATE STREAM unrelated AS SELECT card FROM cards;`;
+    await first.run`CREATE STREAM downstream AS SELECT * FROM added;`;
   }
-  const failure = Promise.withResolvers<string>();
-  const error = (message: string) => message.startsWith("CSAS_SHOWN") && failure.resolve(message);
+  const failed = new Set<string>();
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const error = (message: string) => {
+    const name = /^CSAS_([A-Z]+)_.*cannot execute.*HIDE/.exec(message)?.[1];
+    if (name !== undefined) failed.add(name);
+    if (name === "DOWNSTREAM") resolve();
+  };
   await using _second = await openSql({ ...options, logger: { ...silentLogger, error } });
-  assert.match(await failure.promise, /replaced by a statement that this server cannot execute.*HIDE/);
+  await promise;
+  assert.deepEqual([...failed].sort(), ["ADDED", "DOWNSTREAM", "REMOVED"]);
 });

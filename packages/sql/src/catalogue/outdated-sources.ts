@@ -1,0 +1,50 @@
+/**
+ * The streams and tables whose statement this server could not execute, for example without a user-defined function.
+ * Its catalogue differs from that of other servers there, so no query that depends on the difference may run.
+ */
+import { parseStatements } from "../parser/read-statements.ts";
+import type { Statement } from "../parser/statement.ts";
+import type { Catalogue } from "./catalogue.ts";
+
+export class OutdatedSources {
+  /** The reason, by the name of the stream or table. */
+  readonly #reasons = new Map<string, string>();
+
+  /** Stops the query that the statement would have replaced. */
+  afterFailure(catalogue: Catalogue, text: string, error: Error): Catalogue {
+    const statement = statementOf(text);
+    if (statement?.type === "drop source") this.#reasons.delete(statement.name.name);
+    if (statement?.type !== "create source" || statement.query === undefined) return catalogue;
+    const { name } = statement.name;
+    const reason = `It depends on a statement for ${name} that this server cannot execute: ${error.message}`;
+    this.#reasons.set(name, reason);
+    const queries = new Map(catalogue.queries);
+    for (const [id, query] of queries) {
+      // A running query is restarted when its plan is another object.
+      if (query.into === name) queries.set(id, { ...query, plan: { ...query.plan }, outdatedBecause: reason });
+    }
+    return { ...catalogue, queries };
+  }
+
+  /** Stops a new or replaced query that reads or writes such a source. It could have another id, or other columns. */
+  afterSuccess(before: Catalogue, after: Catalogue): Catalogue {
+    if (this.#reasons.size === 0) return after;
+    for (const name of before.sources.keys()) if (!after.sources.has(name)) this.#reasons.delete(name);
+    const queries = new Map(after.queries);
+    for (const [id, query] of queries) {
+      const reason = [query.into, ...query.reads].map((name) => this.#reasons.get(name)).find(Boolean);
+      if (reason === undefined || before.queries.get(id)?.plan === query.plan) continue;
+      this.#reasons.set(query.into, reason);
+      queries.set(id, { ...query, outdatedBecause: reason });
+    }
+    return { ...after, queries };
+  }
+}
+
+function statementOf(text: string): Statement | undefined {
+  try {
+    return parseStatements(text)[0];
+  } catch {
+    return undefined;
+  }
+}
