@@ -6,4 +6,4 @@ export { flagsOf, requestOfOptions, type ServerRequest } from "./node/start-opti
 export { serverTable } from "./server-table.ts";
 export { metricsKeys, metricsSettingsOf } from "./settings/metrics-settings.ts";
 export { numberOf, type SettingKey } from "./settings/setting-values.ts";
-export { tablesLocationKey } from "./tables-server/definition.ts";
+export { tablesLocationKey, tablesRegistryKey } from "./tables-server/definition.ts";

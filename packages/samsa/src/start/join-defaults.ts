@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import type { World } from "@samsa/env";
 import { topicSynonyms, unitSynonyms } from "@samsa/metadata/configuration";
-import { tablesLocationKey } from "@samsa/servers";
+import { tablesLocationKey, tablesRegistryKey } from "@samsa/servers";
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -39,9 +39,14 @@ export async function inheritedTableSettings(
 ): Promise<Settings> {
   if (overrides.has(tablesLocationKey)) return new Map();
   const [outcome] = await admin.configs.describe([{ type: "broker", name: String(broker) }], {
-    keys: [tablesLocationKey],
+    keys: [tablesLocationKey, tablesRegistryKey],
   });
-  const folder = isLocal ? outcome?.configs?.[0]?.value : undefined;
+  const configs = outcome?.configs ?? [];
+  // The URL may contain a password, so the broker reports only that it is set.
+  const lacksRegistry = configs.some(({ name }) => name === tablesRegistryKey) && !overrides.has(tablesRegistryKey);
+  if (lacksRegistry)
+    logger.warn(`This node writes no tables, because it lacks ${tablesRegistryKey}. Set it as on broker ${broker}`);
+  const folder = isLocal && !lacksRegistry ? configs.find(({ name }) => name === tablesLocationKey)?.value : undefined;
   if (folder && (await files.status(folder).catch(() => undefined))?.isDirectory)
     return new Map([[tablesLocationKey, folder]]);
   const topics = (await admin.topics.list()).map(({ name }) => ({ type: "topic" as const, name }));

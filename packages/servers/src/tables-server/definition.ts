@@ -23,7 +23,7 @@ export interface TablesSettings {
 
 /** The folder, the bucket or the catalog of the tables. Without it the node writes none. */
 export const tablesLocationKey = "samsa.tables.location";
-const registryKey = "samsa.tables.registry";
+export const tablesRegistryKey = "samsa.tables.registry";
 const intervalKey = "samsa.tables.commit.interval.ms";
 const defaultIntervalMs = 120_000;
 
@@ -49,7 +49,7 @@ export const tablesServer = defineServer<TablesSettings>({
       defaultValue: defaultIntervalMs,
       description: "How long records may be missing for readers that do not use the catalog.",
     },
-    { key: registryKey, description: "The URL of a schema registry; by default that of `--registry`." },
+    { key: tablesRegistryKey, description: "The URL of a schema registry; by default that of `--registry`." },
     // The broker reads this key.
     {
       key: "samsa.tables.topics",
@@ -67,7 +67,13 @@ export const tablesServer = defineServer<TablesSettings>({
     if (location === undefined) return undefined;
     const catalog = tablesCatalogOf(location, properties);
     if (catalog === undefined) tablesLocationOf(location);
-    return { place: location, catalog, commitIntervalMs, registry: textOf(properties, registryKey), logDirectories };
+    return {
+      place: location,
+      catalog,
+      commitIntervalMs,
+      registry: textOf(properties, tablesRegistryKey),
+      logDirectories,
+    };
   },
   access: passwordAccess("tables", "set samsa.tables.port=-1, which writes the tables without a catalog"),
   missing(node) {

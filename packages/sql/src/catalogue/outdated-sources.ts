@@ -4,20 +4,34 @@
  */
 import { parseStatements } from "../parser/read-statements.ts";
 import type { Statement } from "../parser/statement.ts";
+import { Refusal } from "../refusal.ts";
 import type { Catalogue } from "./catalogue.ts";
 
 export class OutdatedSources {
   /** The reason, by the name of the stream or table. */
   readonly #reasons = new Map<string, string>();
 
+  /** Throws a Refusal if servers that can execute all statements might not be able to execute this one. */
+  check(statement: Statement): void {
+    if (statement.type !== "create source" && statement.type !== "drop source") return;
+    const own = this.#reasons.get(statement.name.name);
+    // A query that this server does not know may read the source. Dropping an outdated one ends the difference.
+    const reason =
+      statement.type === "create source" ? own : own === undefined ? [...this.#reasons.values()][0] : undefined;
+    if (reason !== undefined)
+      throw new Refusal(statement.name, `${statement.name.name} cannot be changed on this server. ${reason}`);
+  }
+
   /** Stops the query that the statement would have replaced. */
   afterFailure(catalogue: Catalogue, text: string, error: Error): Catalogue {
     const statement = statementOf(text);
-    if (statement?.type === "drop source") this.#reasons.delete(statement.name.name);
-    if (statement?.type !== "create source" || statement.query === undefined) return catalogue;
+    if (statement?.type !== "create source" && statement?.type !== "drop source" && statement?.type !== "alter source")
+      return catalogue;
     const { name } = statement.name;
     const reason = `It depends on a statement for ${name} that this server cannot execute: ${error.message}`;
-    this.#reasons.set(name, reason);
+    if (statement.type === "drop source" && !catalogue.sources.has(name)) this.#reasons.delete(name);
+    else this.#reasons.set(name, reason);
+    if (statement.type !== "create source" || !statement.isReplacing || statement.query === undefined) return catalogue;
     const queries = new Map(catalogue.queries);
     for (const [id, query] of queries) {
       // A running query is restarted when its plan is another object.

@@ -128,6 +128,7 @@ export class ServiceState {
       const before = this.#catalogue;
       checked = applyStatement(statement, before, this.applyOptions(properties));
       if (checked.catalogue === before) return undefined;
+      this.#outdated.check(statement);
       const prepared = await prepareStatement(checked, {
         kafka,
         readRules: environment.readRules,

@@ -254,6 +254,7 @@ test("on a server without a function, the queries that depend on a statement wit
     await first.run`CREATE STREAM removed AS SELECT HIDE(card) AS card FROM cards;`;
     await first.run`CREATE OR REPLACE STREAM removed AS SELECT card FROM cards;`;
     await first.run`CREATE STREAM unrelated AS SELECT card FROM cards;`;
+    await first.run`CREATE STREAM unknown AS SELECT HIDE(card) AS card FROM unrelated;`;
     await first.run`CREATE STREAM downstream AS SELECT * FROM added;`;
   }
   const failed = new Set<string>();
@@ -263,7 +264,9 @@ test("on a server without a function, the queries that depend on a statement wit
     if (name !== undefined) failed.add(name);
     if (name === "DOWNSTREAM") resolve();
   };
-  await using _second = await openSql({ ...options, logger: { ...silentLogger, error } });
+  await using second = await openSql({ ...options, logger: { ...silentLogger, error } });
   await promise;
+  await assert.rejects(second.run`DROP STREAM unrelated;`, /UNRELATED cannot be changed on this server/);
+  await assert.rejects(second.run`CREATE STREAM unknown AS SELECT card FROM cards;`, /UNKNOWN cannot be changed/);
   assert.deepEqual([...failed].sort(), ["ADDED", "DOWNSTREAM", "REMOVED"]);
 });

@@ -1,0 +1,22 @@
+/** The settings of tables that a joining node inherits. */
+import assert from "node:assert/strict";
+import { tmpdir } from "node:os";
+import { test } from "node:test";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { inheritedTableSettings } from "./join-defaults.ts";
+
+test("a joining node inherits the folder of tables only if it has the broker's samsa.tables.registry, too", async () => {
+  const configs = [
+    { name: "samsa.tables.registry", value: null },
+    { name: "samsa.tables.location", value: tmpdir() },
+  ];
+  const admin = { configs: { describe: async () => [{ configs }] }, topics: { list: async () => [] } };
+  const warnings: string[] = [];
+  const world = createRealWorld({ logger: { ...silentLogger, warn: (message) => warnings.push(message) } });
+  const inherited = (overrides: Map<string, string>) =>
+    inheritedTableSettings(world, admin as never, { broker: 1, isLocal: true, overrides });
+  assert.deepEqual(await inherited(new Map()), new Map());
+  assert.match(warnings.join(), /lacks samsa\.tables\.registry/);
+  const withRegistry = await inherited(new Map([["samsa.tables.registry", "http://127.0.0.1:1"]]));
+  assert.deepEqual(withRegistry, new Map([["samsa.tables.location", tmpdir()]]));
+});
