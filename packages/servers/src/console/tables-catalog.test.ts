@@ -108,9 +108,9 @@ test("users see the tables whose topics they may read, with any write error", as
     assert.match(response.result.table.problem, /belongs to the topic orders/);
   });
   await context.test("a topic without a table yet reports whether a table is enabled for it", async () => {
-    assert.deepEqual((await admin(unwritten)).result, { table: null, isWanted: false });
+    assert.deepEqual((await admin(unwritten)).result, { table: null, isRequested: false });
     await configs.alter([{ type: "topic", name: unwritten, set: { "samsa.table.name": "later" } }]);
-    assert.deepEqual((await admin(unwritten)).result, { table: null, isWanted: true });
+    assert.deepEqual((await admin(unwritten)).result, { table: null, isRequested: true });
   });
 });
 

@@ -38,7 +38,7 @@ test("an object store error names the setting, followed by the store's message",
     [
       "NoSuchBucket",
       404,
-      /^--tables \(samsa\.tables\.place\) names a bucket that does not exist: .*NoSuchBucket Its words$/,
+      /^--tables \(samsa\.tables\.location\) names a bucket that does not exist: .*NoSuchBucket Its words$/,
     ],
     ["InvalidAccessKeyId", 403, /^AWS_ACCESS_KEY_ID is wrong: /],
     ["XAdminUserNotFound", 404, /^AWS_ACCESS_KEY_ID is wrong: /],

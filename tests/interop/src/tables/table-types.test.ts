@@ -172,7 +172,7 @@ const columns: readonly (readonly [string, string, string, string, string?])[] =
   ["cidr", "10.0.0.0/8", "::/0", "string"],
   ["macaddr", "08:00:2b:01:02:03", "00:00:00:00:00:00", "string"],
   ["bit(4)", "1010", "0001", "binary", "set_byte('0', 0, %::int)"],
-  ["varbit", "11", "100", "binary", "set_byte('0', 0, lpad(%::text, 8, '0')::bit(8)::int)"],
+  ["varbit", "0011", "100", "string", "%::text"],
   ["point", "(1,2)", "(0.5,-1)", "struct<x double, y double, wkb binary, srid int>", "(ROW(%[0], %[1])::xy)"],
   ["int4range", "[1,5)", "empty", "string"],
   ["hstore", "a=>1", "b=>NULL", "string", "replace(hstore_to_json(%)::text, ' ', '')"],
