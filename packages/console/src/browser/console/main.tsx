@@ -6,7 +6,7 @@ import { Router } from "wouter";
 import "../look/look.css";
 import { RefusedError } from "./api.ts";
 import { root } from "./root.ts";
-import { SignInGate, currentUserKey } from "./sign-in/sign-in-gate.tsx";
+import { currentUserKey, SignInGate } from "./sign-in/sign-in-gate.tsx";
 
 const queries = new QueryClient({
   queryCache: new QueryCache({

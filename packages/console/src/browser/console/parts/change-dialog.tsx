@@ -2,7 +2,7 @@
 import { type ReactNode, useState } from "react";
 import { ClusterCommand, useConsole } from "./cluster-command.tsx";
 import { Dialog } from "./dialog.tsx";
-import { type Refusal, ErrorNotice } from "./notices.tsx";
+import { ErrorNotice, type Refusal } from "./notices.tsx";
 
 interface ChangeDialogProps {
   readonly title: string;

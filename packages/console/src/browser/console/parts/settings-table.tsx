@@ -2,14 +2,14 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { settingValueOf } from "../../look/amounts.ts";
-import { type ApiResult, callApi, type ApiInput } from "../api.ts";
+import { type ApiInput, type ApiResult, callApi } from "../api.ts";
 import { ChangeDialog, useMayChange } from "./change-dialog.tsx";
 import { Find } from "./find.tsx";
 import { Labelled } from "./labelled.tsx";
 import { matcherOf, sortedBy, useListView } from "./list-view.ts";
 import { type Column, LongTable } from "./long-table.tsx";
 import { ErrorNotice, Waiting } from "./notices.tsx";
-import { isOverridden, settingCommand, formatConfigSource, formatConfigValue } from "./settings.ts";
+import { formatConfigSource, formatConfigValue, isOverridden, settingCommand } from "./settings.ts";
 
 type Resource = ApiInput<"describeSettings">;
 type Setting = ApiResult<"describeSettings">[number];
@@ -114,7 +114,9 @@ function columnsWith(resource: Resource, change: ((setting: Setting) => void) | 
       width: "minmax(0, 1fr)",
       sortName: "own",
       cell: (setting) => (
-        <span className={isOverridden(setting, resource) ? "mark good" : "quiet"}>{formatConfigSource(setting.source)}</span>
+        <span className={isOverridden(setting, resource) ? "mark good" : "quiet"}>
+          {formatConfigSource(setting.source)}
+        </span>
       ),
     },
     {
@@ -166,7 +168,8 @@ function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
       )}
       {isOverridden(setting, resource) && (
         <label>
-          <input type="checkbox" checked={isInherited} onChange={({ target }) => setInherited(target.checked)} /> Remove the override: then {setting.inherited === null ? "the default" : <code>{setting.inherited}</code>} applies
+          <input type="checkbox" checked={isInherited} onChange={({ target }) => setInherited(target.checked)} /> Remove
+          the override: then {setting.inherited === null ? "the default" : <code>{setting.inherited}</code>} applies
         </label>
       )}
     </ChangeDialog>

@@ -5,7 +5,7 @@ import { callApi } from "../../api.ts";
 import { ChangeDialog } from "../../parts/change-dialog.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
 import { newRules, type RuleForm, tasks } from "./new-rules.ts";
-import { operationArgument, operations, resourceTypes, formatRule } from "./rule-words.ts";
+import { formatRule, operationArgument, operations, resourceTypes } from "./rule-words.ts";
 
 interface AddRulesProps {
   readonly form: RuleForm;

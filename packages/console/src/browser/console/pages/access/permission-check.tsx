@@ -1,15 +1,15 @@
 /** The question whether a user may do something, with the ACL that decides. The question is part of the URL. */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { type ApiResult, callApi, type ApiInput } from "../../api.ts";
+import { type ApiInput, type ApiResult, callApi } from "../../api.ts";
 import { ClusterCommand } from "../../parts/cluster-command.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { emptyForm, type RuleForm } from "./new-rules.ts";
 import {
+  clusterName,
   formatAcl,
   formatAction,
-  clusterName,
   type Operation,
   operationArgument,
   operations,

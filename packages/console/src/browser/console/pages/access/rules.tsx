@@ -9,11 +9,11 @@ import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { Waiting } from "../../parts/notices.tsx";
 import {
   formatAcl,
+  formatResource,
+  formatRule,
   operationArgument,
   type Rule,
-  formatResource,
   ruleCommand,
-  formatRule,
   userOf,
 } from "./rule-words.ts";
 
@@ -41,7 +41,8 @@ export function Rules({ rules: data }: { readonly rules: ApiResult<"listRules"> 
       {data === undefined && <Waiting what="the ACLs" />}
       {data === null && (
         <p className="notice quiet">
-          The cluster has no authorizer, so all operations are allowed. Set authorizer.class.name in the broker configuration to enable ACLs.
+          The cluster has no authorizer, so all operations are allowed. Set authorizer.class.name in the broker
+          configuration to enable ACLs.
         </p>
       )}
       {data?.length === 0 && <p className="quiet">There is no ACL yet.</p>}

@@ -8,7 +8,7 @@ import { useConsole } from "../../parts/cluster-command.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { type Rule, formatRule } from "./rule-words.ts";
+import { formatRule, type Rule } from "./rule-words.ts";
 
 type User = ApiResult<"listUsers">[number];
 type Change = { readonly kind: "add" | "password" | "remove"; readonly name: string };

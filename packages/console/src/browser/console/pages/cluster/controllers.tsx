@@ -27,7 +27,8 @@ export function Controllers() {
               "There is no active controller. Cluster metadata cannot be changed until one is elected."
             ) : (
               <>
-                Controller {leaderId} is the active controller, in epoch {formatCount(leaderEpoch)}. Its metadata log stores topics, brokers and configurations{replicas.length > 1 && ", and the other nodes replicate it"}.
+                Controller {leaderId} is the active controller, in epoch {formatCount(leaderEpoch)}. Its metadata log
+                stores topics, brokers and configurations{replicas.length > 1 && ", and the other nodes replicate it"}.
               </>
             )}
           </p>

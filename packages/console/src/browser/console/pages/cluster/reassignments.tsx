@@ -35,8 +35,10 @@ function UnderWay({ underWay }: { readonly underWay: readonly Reassignment[] }) 
   return (
     <>
       <p className="sentence">
-        {underWay.length === 1 ? "1 partition is being reassigned" : `${formatCount(underWay.length)} partitions are being reassigned`}:{" "}
-        {formatBytes(total("copiedBytes"))} of {formatBytes(total("bytes"))} are copied.
+        {underWay.length === 1
+          ? "1 partition is being reassigned"
+          : `${formatCount(underWay.length)} partitions are being reassigned`}
+        : {formatBytes(total("copiedBytes"))} of {formatBytes(total("bytes"))} are copied.
       </p>
       <ScrolledTable label="Reassignments in progress">
         <thead>

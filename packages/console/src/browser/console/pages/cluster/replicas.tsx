@@ -13,7 +13,7 @@ import { Find } from "../../parts/find.tsx";
 import { matcherOf, useListView } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
-import { unhealthyFirst, type Placement, replicasOn, stateLabels } from "./placement.ts";
+import { type Placement, replicasOn, stateLabels, unhealthyFirst } from "./placement.ts";
 import { Section } from "./section.tsx";
 
 type Listed = ApiResult<"listTopics">[number];
@@ -91,8 +91,9 @@ export function Replicas({ brokers }: { readonly brokers: readonly Broker[] }) {
 function Legend() {
   return (
     <p className="legend quiet">
-      Each box is a replica on that broker. <span className="replica leads">0</span> is the leader. <span className="replica follows">0</span> is an in-sync follower. <span className="replica behind">0</span>{" "}
-      is not in sync. <span className="replica lost">0</span> has no leader.
+      Each box is a replica on that broker. <span className="replica leads">0</span> is the leader.{" "}
+      <span className="replica follows">0</span> is an in-sync follower. <span className="replica behind">0</span> is
+      not in sync. <span className="replica lost">0</span> has no leader.
     </p>
   );
 }

@@ -93,8 +93,10 @@ function HangingOnes() {
   return (
     <>
       <p className="notice warning hanging" role="status">
-        {data.hanging.length === 1 ? "1 hanging transaction" : `${formatCount(data.hanging.length)} hanging transactions`}:
-        no coordinator will end it, and read_committed consumers cannot read past it.
+        {data.hanging.length === 1
+          ? "1 hanging transaction"
+          : `${formatCount(data.hanging.length)} hanging transactions`}
+        : no coordinator will end it, and read_committed consumers cannot read past it.
       </p>
       <ScrolledTable label="Hanging transactions">
         <thead>
@@ -157,7 +159,8 @@ function EndTransaction({ hanging: { topic, partition, startOffset }, done, clos
       close={close}
     >
       <p>
-        The records that it has written from offset {formatCount(startOffset)} on are aborted: read_committed consumers skip them and continue. This cannot be undone.
+        The records that it has written from offset {formatCount(startOffset)} on are aborted: read_committed consumers
+        skip them and continue. This cannot be undone.
       </p>
     </ChangeDialog>
   );

@@ -1,6 +1,6 @@
 /** The dialogs that stop, resume, restart or delete a connector. */
 import type { ReactNode } from "react";
-import { callApi, type ApiInput } from "../../api.ts";
+import { type ApiInput, callApi } from "../../api.ts";
 import { ChangeDialog } from "../../parts/change-dialog.tsx";
 
 export type Action = ApiInput<"changeConnector">["action"];

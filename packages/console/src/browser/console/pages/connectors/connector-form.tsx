@@ -5,9 +5,9 @@ import { useLocation } from "wouter";
 import { callApi } from "../../api.ts";
 import { ClusterCommand } from "../../parts/cluster-command.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
-import { type Refusal, ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { ErrorNotice, type Refusal, Waiting } from "../../parts/notices.tsx";
 import "./connectors.css";
-import { type ConnectorConfig, formOf, connectorRequest } from "./connector-input.ts";
+import { type ConnectorConfig, connectorRequest, formOf } from "./connector-input.ts";
 import { type Setting, SettingField } from "./setting-field.tsx";
 
 /** They have fields of their own. */
@@ -59,7 +59,9 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
     setChecked(found.settings);
     if (found.settings.some((setting) => setting.mistakes.length > 0)) return;
     const { kept, ...given } = input;
-    const refused = await (kept === undefined ? callApi("addConnector", given) : callApi("editConnector", { ...given, kept }));
+    const refused = await (kept === undefined
+      ? callApi("addConnector", given)
+      : callApi("editConnector", { ...given, kept }));
     setRefusals(refused);
     if (refused.length > 0) return;
     await queries.invalidateQueries({ queryKey: ["connectors"] });
@@ -128,7 +130,10 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
       <ClusterCommand words={command} />
       {without.flatMap((setting) =>
         setting.mistakes.map((validationError) => (
-          <ErrorNotice key={`${setting.name} ${validationError}`} error={{ message: `${setting.name}: ${validationError}` }} />
+          <ErrorNotice
+            key={`${setting.name} ${validationError}`}
+            error={{ message: `${setting.name}: ${validationError}` }}
+          />
         )),
       )}
       {refusals.map((refusal) => (

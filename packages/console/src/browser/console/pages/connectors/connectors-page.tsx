@@ -11,7 +11,7 @@ import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { type Action, actions, ChangeConnector } from "./change-connector.tsx";
 import { ConnectorState, severityOf } from "./connector-state.tsx";
-import { type Connector, isIdle, formatLag } from "./connector-words.ts";
+import { type Connector, formatLag, isIdle } from "./connector-words.ts";
 import { useConnectors } from "./use-connectors.ts";
 import "./connectors.css";
 

@@ -50,10 +50,8 @@ function DeletedOffsets({ partitions }: Pick<GroupProgress, "partitions">) {
   return (
     <p>
       This deletes the group's offsets for {formatNames(topics)}.{" "}
-      {unread === 0
-        ? "It has no lag there."
-        : `${records(unread)} there ${unread === 1 ? "is" : "are"} unread.`}{" "}
-      The records stay. If the group consumes these topics again, auto.offset.reset decides where it starts.
+      {unread === 0 ? "It has no lag there." : `${records(unread)} there ${unread === 1 ? "is" : "are"} unread.`} The
+      records stay. If the group consumes these topics again, auto.offset.reset decides where it starts.
     </p>
   );
 }
@@ -115,7 +113,8 @@ export function RemoveMember({ name, member, close }: DialogProps & { readonly m
       close={close}
     >
       <p>
-        Its {partitions.length === 1 ? "partition goes" : `${partitions.length} partitions go`} to the other members. A member that is still running rejoins automatically.
+        Its {partitions.length === 1 ? "partition goes" : `${partitions.length} partitions go`} to the other members. A
+        member that is still running rejoins automatically.
       </p>
     </ChangeDialog>
   );

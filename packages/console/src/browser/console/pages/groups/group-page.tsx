@@ -11,14 +11,14 @@ import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { Assignment } from "./assignment.tsx";
 import { DeleteGroup, DeleteOffsets } from "./group-changes.tsx";
 import {
+  formatForecast,
+  formatTrend,
   type GroupProgress,
   groupCommand,
   groupPath,
   nameInAddress,
-  formatForecast,
   records,
   StateMark,
-  formatTrend,
 } from "./group-words.tsx";
 import { SharedRecords } from "./shared-records.tsx";
 import { type CountedLag, partitionName, useTrueLags } from "./true-lags.ts";
@@ -50,8 +50,7 @@ function About({ group }: { readonly group: NonNullable<GroupProgress["group"]> 
   const { type, state, members, assignor, coordinator } = group;
   return (
     <>
-      <StateMark state={state} /> A {type} group with {members.length === 0 ? "no" : formatCount(members.length)}{" "}
-      member
+      <StateMark state={state} /> A {type} group with {members.length === 0 ? "no" : formatCount(members.length)} member
       {members.length === 1 ? "" : "s"}
       {assignor !== "" && `, assignor ${assignor}`}, coordinated by broker {coordinator.id}.
     </>

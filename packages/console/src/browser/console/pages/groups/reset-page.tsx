@@ -17,7 +17,7 @@ import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { type GroupProgress, groupCommand, groupPath, nameInAddress, records } from "./group-words.tsx";
 import "./groups.css";
-import { isResetMode, type ResetRequest, type ResetMode, parseResetRequest, resetModes } from "./reset-goal.ts";
+import { isResetMode, parseResetRequest, type ResetMode, type ResetRequest, resetModes } from "./reset-goal.ts";
 import { type CompletedReset, rememberReset } from "./undo.ts";
 import { UndoReset } from "./undo-reset.tsx";
 
@@ -194,7 +194,8 @@ const columns: readonly Column<Planned>[] = [
     cell: ({ requestedOffset, offset, startOffset, endOffset }) =>
       requestedOffset === offset ? null : (
         <span className="quiet">
-          {formatCount(requestedOffset)} is outside the log, which has {formatCount(startOffset)} to {formatCount(endOffset)}.
+          {formatCount(requestedOffset)} is outside the log, which has {formatCount(startOffset)} to{" "}
+          {formatCount(endOffset)}.
         </span>
       ),
   },

@@ -25,7 +25,11 @@ export function SharedRecords({ partitions }: Pick<GroupProgress, "partitions">)
         />
         <Amount title="Acquired" about="acquired by a member" count={acquired} />
         <Amount title="Redelivered" about="released, and will be delivered again" count={sumOf("redelivered")} />
-        <Amount title="Archived" about="rejected, or over the delivery limit, after the start offset" count={sumOf("archived")} />
+        <Amount
+          title="Archived"
+          about="rejected, or over the delivery limit, after the start offset"
+          count={sumOf("archived")}
+        />
       </dl>
       {known.length > 0 && acquired === null && (
         <p className="quiet small">

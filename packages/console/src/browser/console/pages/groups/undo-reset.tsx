@@ -55,8 +55,8 @@ export function UndoReset({ name, tool, reset, done }: UndoResetProps) {
         >
           <p>
             The group returns to its offsets from before {new Date(atMs).toLocaleString("en-GB")}, in{" "}
-            {offsets.length === 1 ? "1 partition" : `${formatCount(offsets.length)} partitions`}. What it has read
-            since counts as unread, or as read, accordingly.
+            {offsets.length === 1 ? "1 partition" : `${formatCount(offsets.length)} partitions`}. What it has read since
+            counts as unread, or as read, accordingly.
           </p>
           {lines.length > 0 && (
             <details>

@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { formatCount, formatDuration } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
-import { groupPath, formatForecast, records } from "../groups/group-words.tsx";
+import { formatForecast, groupPath, records } from "../groups/group-words.tsx";
 
 type Groups = ApiResult<"findLateGroups">;
 type Late = Groups["late"][number];

@@ -76,8 +76,8 @@ function Amounts({ cluster: { topics, partitions, brokers } }: { readonly cluste
   const count = (amount: number, what: string) => `${formatCount(amount)} ${what}${amount === 1 ? "" : "s"}`;
   return (
     <>
-      <Link href="/topics">{count(topics, "topic")}</Link>, {count(partitions, "partition")} including internal ones, and{" "}
-      {count(brokers.length, "broker")}.
+      <Link href="/topics">{count(topics, "topic")}</Link>, {count(partitions, "partition")} including internal ones,
+      and {count(brokers.length, "broker")}.
     </>
   );
 }
@@ -96,7 +96,8 @@ function Written() {
     <section className="written panel" aria-labelledby="written">
       <h2 id="written">Records written</h2>
       <p className="quiet">
-        {formatCount(total)} in the last {minutes === 1 ? "minute" : `${formatCount(minutes)} minutes`}, by record timestamp
+        {formatCount(total)} in the last {minutes === 1 ? "minute" : `${formatCount(minutes)} minutes`}, by record
+        timestamp
       </p>
       <Suspense fallback={<div className="chart" />}>
         <Throughput written={data.written} stepMs={data.stepMs} />

@@ -4,7 +4,7 @@ import type { ApiResult } from "../../api.ts";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
-import { type Refusal, ErrorNotice } from "../../parts/notices.tsx";
+import { ErrorNotice, type Refusal } from "../../parts/notices.tsx";
 import { querySnippets } from "./query-snippets.ts";
 import "./table.css";
 

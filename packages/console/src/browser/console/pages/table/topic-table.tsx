@@ -19,7 +19,8 @@ export function TopicTable({ topic }: { readonly topic: string }) {
     queryKey: ["table", topic],
     queryFn: () => callApi("describeTable", { topic }),
     enabled: address !== null,
-    refetchInterval: ({ state }) => (state.data?.isRequested === true && state.data.table === null ? soonMs : refreshMs),
+    refetchInterval: ({ state }) =>
+      state.data?.isRequested === true && state.data.table === null ? soonMs : refreshMs,
   });
   const [isOpen, setOpen] = useState(false);
   const mayChange = useMayChange();

@@ -4,8 +4,8 @@ import { useState } from "react";
 import type { Selection } from "../../../../server/selection/chosen-records.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { formatLogPosition } from "./address.ts";
-import { queryInput, type Search } from "./search-query.ts";
 import { formatTime } from "./format-time.ts";
+import { queryInput, type Search } from "./search-query.ts";
 import { startOf } from "./use-search.ts";
 import type { TopicAddress } from "./use-topic-address.ts";
 

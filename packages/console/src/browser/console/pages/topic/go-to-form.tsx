@@ -1,6 +1,6 @@
 /** Chooses where the list of messages starts: at an end of the log, a time or an offset. */
 import { useState } from "react";
-import { parseLogPosition, formatLogPosition } from "./address.ts";
+import { formatLogPosition, parseLogPosition } from "./address.ts";
 import type { LogPosition } from "./records-in-view.ts";
 
 interface GoToFormProps {

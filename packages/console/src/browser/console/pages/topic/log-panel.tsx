@@ -4,8 +4,8 @@ import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import { LogView } from "../../../log-view/log-view.ts";
 import type { ShownLog } from "../../../log-view/shown-log.ts";
 import { formatBytes, formatCount, formatDuration } from "../../../look/format.ts";
-import { TieredStorageSummary } from "./tiered-storage-summary.tsx";
 import { coloredGroups, shownLogs, totalOf } from "./shown-logs.ts";
+import { TieredStorageSummary } from "./tiered-storage-summary.tsx";
 import { type Moment, TimeAxis } from "./time-axis.tsx";
 
 const spans = [1_000_000, 100_000, 10_000, 1000, 100, 30] as const;
@@ -131,10 +131,7 @@ function formatSurvey({ groups: { isWhole, known, total } }: TopicLog): string {
 }
 
 /** Describes the record under the pointer, with its segment file if that is known. */
-function formatPointed(
-  { partitions }: TopicLog,
-  { partition, offset }: { partition: number; offset: number },
-): string {
+function formatPointed({ partitions }: TopicLog, { partition, offset }: { partition: number; offset: number }): string {
   const log = partitions.find((each) => each.partition === partition);
   const place = `Partition ${partition}, offset ${formatCount(offset)}`;
   if (offset < (log?.stored?.localStart ?? 0)) return `${place}, only in remote storage. Choose it to read from here.`;

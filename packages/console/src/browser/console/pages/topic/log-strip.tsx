@@ -1,9 +1,9 @@
 /** The line that stands for the log: partitions, groups and time. A click opens the log as a picture below it. */
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import { formatCount } from "../../../look/format.ts";
+import { formatTime } from "./format-time.ts";
 import { LogPanel } from "./log-panel.tsx";
 import { coloredGroups, formatRecordCount, totalOf } from "./shown-logs.ts";
-import { formatTime } from "./format-time.ts";
 import { useHistory } from "./use-history.ts";
 import type { TopicAddress } from "./use-topic-address.ts";
 

@@ -9,7 +9,11 @@ export function MarkedText({ parts }: { readonly parts: readonly TextPart[] }) {
           text
         ) : (
           // biome-ignore lint/suspicious/noArrayIndexKey: the parts of one value never move
-          <span key={at} className="text-mark" title={mark === "byte" ? "A byte that is not valid UTF-8" : "A character"}>
+          <span
+            key={at}
+            className="text-mark"
+            title={mark === "byte" ? "A byte that is not valid UTF-8" : "A character"}
+          >
             {text}
           </span>
         ),

@@ -137,7 +137,8 @@ function inputOf(topic: string, { partition, key, value, headers }: Draft) {
 
 function encoded(name: string, part: DraftPart): string | null {
   const bytes = encodedPart(part);
-  if (bytes === undefined) throw new Error(`The ${name} is not valid hex: it needs two digits from 0 to f for each byte.`);
+  if (bytes === undefined)
+    throw new Error(`The ${name} is not valid hex: it needs two digits from 0 to f for each byte.`);
   return bytes;
 }
 

@@ -6,11 +6,11 @@ import { formatBytes, formatCount } from "../../../look/format.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { recordText } from "./address.ts";
 import { BytesView } from "./bytes-view.tsx";
+import { exactTime } from "./format-time.ts";
 import { MarkedText } from "./marked-text.tsx";
 import { Preview } from "./preview.tsx";
 import { recordAddress } from "./record-address.ts";
 import { markedText } from "./record-text.ts";
-import { exactTime } from "./format-time.ts";
 import { bytesOf, guessKind, textOf } from "./value-kinds.ts";
 
 interface RecordDetailsProps {

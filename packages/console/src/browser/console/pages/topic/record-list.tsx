@@ -13,9 +13,9 @@ import {
 import type { ShownRecord } from "../../../../server/records/shown-record.ts";
 import { formatCount } from "../../../look/format.ts";
 import { type RecordLocation, recordText } from "./address.ts";
+import { exactTime } from "./format-time.ts";
 import { Preview } from "./preview.tsx";
 import type { RecordRows } from "./records-in-view.ts";
-import { exactTime } from "./format-time.ts";
 
 const rowPixels = 30;
 /** Rows that are rendered above and below the visible ones. */

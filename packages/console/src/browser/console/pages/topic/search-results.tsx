@@ -4,11 +4,11 @@ import type { ShownRecord } from "../../../../server/records/shown-record.ts";
 import { formatCount } from "../../../look/format.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import type { RecordLocation } from "./address.ts";
+import { formatTime } from "./format-time.ts";
 import { RecordList } from "./record-list.tsx";
 import type { LogPosition, RecordRows } from "./records-in-view.ts";
 import type { Bounds } from "./rows.ts";
 import type { Search } from "./search-query.ts";
-import { formatTime } from "./format-time.ts";
 import { type SearchProgress, useSearch } from "./use-search.ts";
 
 interface SearchResultsProps {

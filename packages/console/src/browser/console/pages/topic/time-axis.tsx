@@ -1,8 +1,8 @@
 /** The time axis below the log: a histogram of records, and a handle that shows the offsets at a time. */
 import { useEffect, useRef, useState } from "react";
 import { callApi } from "../../api.ts";
-import { arrivalsOf, offsetsNear } from "./history.ts";
 import { formatTime } from "./format-time.ts";
+import { arrivalsOf, offsetsNear } from "./history.ts";
 import { useHistory } from "./use-history.ts";
 
 const steps = 2000;
@@ -99,7 +99,10 @@ function useNewest(topic: string, setMoment: (moment: Moment) => void): (time: n
     };
     callApi("offsetsAtTime", { topic, times: [pendingTime] }).then(([found]) => {
       if (!isOver && found !== undefined && requested.current === pendingTime)
-        setMoment({ time: pendingTime, offsets: new Map(found.offsets.map(({ partition, offset }) => [partition, offset])) });
+        setMoment({
+          time: pendingTime,
+          offsets: new Map(found.offsets.map(({ partition, offset }) => [partition, offset])),
+        });
       settle();
     }, settle);
     return () => {

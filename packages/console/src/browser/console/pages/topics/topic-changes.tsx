@@ -26,7 +26,8 @@ export function AddPartitions({ topic, now, done, close }: TopicDialogProps & { 
       close={close}
     >
       <p>
-        New records with the same key may then go to another partition than the old ones, and their order is lost. The number of partitions cannot be reduced later.
+        New records with the same key may then go to another partition than the old ones, and their order is lost. The
+        number of partitions cannot be reduced later.
       </p>
       <Labelled title={`Partitions, now ${now}`}>
         <input
