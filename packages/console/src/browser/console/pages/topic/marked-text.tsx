@@ -8,8 +8,8 @@ export function MarkedText({ parts }: { readonly parts: readonly TextPart[] }) {
         mark === undefined ? (
           text
         ) : (
-          // biome-ignore lint/suspicious/noArrayIndexKey: the parts of one value never move
           <span
+            // biome-ignore lint/suspicious/noArrayIndexKey: the parts of one value never move
             key={at}
             className="text-mark"
             title={mark === "byte" ? "A byte that is not valid UTF-8" : "A character"}
