@@ -15,9 +15,11 @@ export class OutdatedSources {
   check(statement: Statement): void {
     if (statement.type !== "create source" && statement.type !== "drop source") return;
     const own = this.#reasons.get(statement.name.name);
-    // A query that this server does not know may read the source. Dropping an outdated one ends the difference.
-    const reason =
-      statement.type === "create source" ? own : own === undefined ? [...this.#reasons.values()][0] : undefined;
+    const isDrop = statement.type === "drop source";
+    // Dropping an outdated source ends the difference.
+    if (isDrop && own !== undefined) return;
+    // Any other source may be read by a query that this server does not know.
+    const reason = isDrop ? this.#reasons.values().next().value : own;
     if (reason !== undefined)
       throw new Refusal(statement.name, `${statement.name.name} cannot be changed on this server. ${reason}`);
   }
