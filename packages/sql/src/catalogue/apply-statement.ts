@@ -119,6 +119,11 @@ export function applyStatement(
   }
 }
 
+/** `number`: the offset of the statement in the service's log. */
+export function insertQueryId(number: number): string {
+  return `INSERTQUERY_${number}`;
+}
+
 function insertSelect(
   statement: InsertSelect,
   catalogue: Catalogue,
@@ -127,7 +132,7 @@ function insertSelect(
 ): StatementOutcome {
   const target = findSource(statement.into, catalogue);
   const planned = planInsert(statement, target, context);
-  const id = `INSERTQUERY_${number}`;
+  const id = insertQueryId(number);
   const query = createPersistentQuery({
     id,
     statement: printStatement(statement),

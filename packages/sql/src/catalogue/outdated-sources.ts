@@ -5,11 +5,14 @@
 import { parseStatements } from "../parser/read-statements.ts";
 import type { Statement } from "../parser/statement.ts";
 import { Refusal } from "../refusal.ts";
+import { insertQueryId } from "./apply-statement.ts";
 import type { Catalogue } from "./catalogue.ts";
 
 export class OutdatedSources {
   /** The reason, by the name of the stream or table. */
   readonly #reasons = new Map<string, string>();
+  /** The reason, by the id of an INSERT INTO query that only other servers know. */
+  readonly #unknownInserts = new Map<string, string>();
 
   /** Throws a Refusal if servers that can execute all statements might not be able to execute this one. */
   check(statement: Statement): void {
@@ -19,21 +22,30 @@ export class OutdatedSources {
     // Dropping an outdated source ends the difference.
     if (isDrop && own !== undefined) return;
     // Any other source may be read by a query that this server does not know.
-    const reason = isDrop ? this.#reasons.values().next().value : own;
+    const reason = isDrop ? [...this.#reasons.values(), ...this.#unknownInserts.values()][0] : own;
     if (reason !== undefined)
       throw new Refusal(statement.name, `${statement.name.name} cannot be changed on this server. ${reason}`);
   }
 
-  /** Stops the query that the statement would have replaced. */
-  afterFailure(catalogue: Catalogue, text: string, error: Error): Catalogue {
+  /**
+   * Stops the query that the statement would have replaced or dropped. The server that executed a DROP has deleted the
+   * query's offsets, so it would write all its rows again.
+   */
+  afterFailure(catalogue: Catalogue, text: string, number: number, error: Error): Catalogue {
     const statement = statementOf(text);
+    this.#forgetTerminated(statement);
+    if (statement?.type === "insert select") {
+      const id = insertQueryId(number);
+      this.#unknownInserts.set(id, `It may be used by ${id}, which this server cannot execute: ${error.message}`);
+    }
     if (statement?.type !== "create source" && statement?.type !== "drop source" && statement?.type !== "alter source")
       return catalogue;
     const { name } = statement.name;
     const reason = `It depends on a statement for ${name} that this server cannot execute: ${error.message}`;
     if (statement.type === "drop source" && !catalogue.sources.has(name)) this.#reasons.delete(name);
     else this.#reasons.set(name, reason);
-    if (statement.type !== "create source" || !statement.isReplacing || statement.query === undefined) return catalogue;
+    const isReplacing = statement.type === "create source" && statement.isReplacing && statement.query !== undefined;
+    if (!isReplacing && statement.type !== "drop source") return catalogue;
     const queries = new Map(catalogue.queries);
     for (const [id, query] of queries) {
       // A running query is restarted when its plan is another object.
@@ -43,7 +55,8 @@ export class OutdatedSources {
   }
 
   /** Stops a new or replaced query that reads or writes such a source. It could have another id, or other columns. */
-  afterSuccess(before: Catalogue, after: Catalogue): Catalogue {
+  afterSuccess(before: Catalogue, after: Catalogue, text: string): Catalogue {
+    if (this.#unknownInserts.size > 0) this.#forgetTerminated(statementOf(text));
     if (this.#reasons.size === 0) return after;
     for (const name of before.sources.keys()) if (!after.sources.has(name)) this.#reasons.delete(name);
     const queries = new Map(after.queries);
@@ -54,6 +67,12 @@ export class OutdatedSources {
       queries.set(id, { ...query, outdatedBecause: reason });
     }
     return { ...after, queries };
+  }
+
+  #forgetTerminated(statement: Statement | undefined): void {
+    if (statement?.type !== "control query" || statement.action !== "TERMINATE") return;
+    if (statement.query === "ALL") this.#unknownInserts.clear();
+    else this.#unknownInserts.delete(statement.query.name);
   }
 }
 

@@ -170,7 +170,7 @@ export class ServiceState {
     });
     if (Error.isError(outcome)) {
       this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);
-      this.#catalogue = this.#outdated.afterFailure(this.#catalogue, text, outcome);
+      this.#catalogue = this.#outdated.afterFailure(this.#catalogue, text, number, outcome);
       if (this.#isReplayed) this.#follow();
       return outcome;
     }
@@ -178,7 +178,7 @@ export class ServiceState {
       for (const id of this.#catalogue.queries.keys())
         if (!outcome.catalogue.queries.has(id)) this.#endedBefore.add(id);
     const changed = withAuthor(author, this.#catalogue, outcome.catalogue);
-    this.#catalogue = this.#outdated.afterSuccess(this.#catalogue, changed);
+    this.#catalogue = this.#outdated.afterSuccess(this.#catalogue, changed, text);
     if (this.#isReplayed) this.#follow();
     return outcome;
   }

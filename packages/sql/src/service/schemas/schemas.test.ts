@@ -270,3 +270,38 @@ test("on a server without a function, the queries that depend on a statement wit
   await assert.rejects(second.run`CREATE STREAM unknown AS SELECT card FROM cards;`, /UNKNOWN cannot be changed/);
   assert.deepEqual([...failed].sort(), ["ADDED", "DOWNSTREAM", "REMOVED"]);
 });
+
+test("after a DROP that a server cannot execute, the source's query fails instead of writing its rows again", async () => {
+  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "dropped" };
+  const functions = [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")];
+  {
+    await using first = await openSql({ ...options, functions });
+    await first.run`CREATE STREAM pins (pin VARCHAR) WITH (KAFKA_TOPIC = 'pins', PARTITIONS = 1, VALUE_FORMAT = 'JSON');`;
+    await first.run`CREATE STREAM copied AS SELECT pin FROM pins;`;
+    await first.run`CREATE OR REPLACE STREAM copied AS SELECT HIDE(pin) AS pin FROM pins;`;
+    await first.run`CREATE STREAM reader AS SELECT HIDE(pin) AS pin FROM copied;`;
+  }
+  {
+    await using second = await openSql(options);
+    await second.run`DROP STREAM copied;`;
+  }
+  const failure = Promise.withResolvers<string>();
+  const error = (message: string) => message.startsWith("CSAS_") && failure.resolve(message);
+  await using third = await openSql({ ...options, functions, logger: { ...silentLogger, error } });
+  assert.match(await failure.promise, /^CSAS_COPIED.*COPIED is used by CSAS_READER/);
+  await third.run`TERMINATE CSAS_READER_3; DROP STREAM copied; DROP STREAM reader; DROP STREAM pins;`;
+});
+
+test("a server that cannot execute an INSERT INTO query refuses DROP until the query is terminated", async () => {
+  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "inserted" };
+  await using first = await openSql({ ...options, functions: [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")] });
+  await first.run`CREATE STREAM codes (code VARCHAR) WITH (KAFKA_TOPIC = 'codes', PARTITIONS = 1, VALUE_FORMAT = 'JSON');`;
+  await first.run`CREATE STREAM merged AS SELECT code FROM codes;`;
+  await first.run`INSERT INTO merged SELECT HIDE(code) AS code FROM codes;`;
+  await first.run`INSERT INTO merged SELECT HIDE(code) AS code FROM codes;`;
+  await first.run`TERMINATE INSERTQUERY_2;`;
+  await using second = await openSql(options);
+  await assert.rejects(second.run`DROP STREAM merged;`, /MERGED cannot be changed on this server.*INSERTQUERY_3/);
+  await second.run`TERMINATE ALL;`;
+  await second.run`DROP STREAM merged;`;
+});
