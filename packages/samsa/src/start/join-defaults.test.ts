@@ -17,6 +17,8 @@ test("a joining node inherits the folder of tables only if it has the broker's s
     inheritedTableSettings(world, admin as never, { broker: 1, isLocal: true, overrides });
   assert.deepEqual(await inherited(new Map()), new Map());
   assert.match(warnings.join(), /lacks samsa\.tables\.registry/);
+  await inherited(new Map([["samsa.tables.location", "s3://lake/tables"]]));
+  assert.equal(warnings.length, 2, "a node with its own location is warned, too");
   const withRegistry = await inherited(new Map([["samsa.tables.registry", "http://127.0.0.1:1"]]));
   assert.deepEqual(withRegistry, new Map([["samsa.tables.location", tmpdir()]]));
 });

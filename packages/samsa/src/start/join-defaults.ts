@@ -37,7 +37,6 @@ export async function inheritedTableSettings(
   admin: Admin,
   { broker, isLocal, overrides }: { readonly broker: number; readonly isLocal: boolean; readonly overrides: Settings },
 ): Promise<Settings> {
-  if (overrides.has(tablesLocationKey)) return new Map();
   const [outcome] = await admin.configs.describe([{ type: "broker", name: String(broker) }], {
     keys: [tablesLocationKey, tablesRegistryKey],
   });
@@ -45,7 +44,10 @@ export async function inheritedTableSettings(
   // The URL may contain a password, so the broker reports only that it is set.
   const lacksRegistry = configs.some(({ name }) => name === tablesRegistryKey) && !overrides.has(tablesRegistryKey);
   if (lacksRegistry)
-    logger.warn(`This node writes no tables, because it lacks ${tablesRegistryKey}. Set it as on broker ${broker}`);
+    logger.warn(
+      `This node lacks ${tablesRegistryKey}, so it does not inherit the location of tables, and tables that it writes would not have the columns of their schemas. Set it as on broker ${broker}`,
+    );
+  if (overrides.has(tablesLocationKey)) return new Map();
   const folder = isLocal && !lacksRegistry ? configs.find(({ name }) => name === tablesLocationKey)?.value : undefined;
   if (folder && (await files.status(folder).catch(() => undefined))?.isDirectory)
     return new Map([[tablesLocationKey, folder]]);

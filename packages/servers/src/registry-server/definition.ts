@@ -14,6 +14,6 @@ export const registryServer = defineServer({
   access: passwordAccess("registry", "run samsa registry --command-config FILE, which uses a single user"),
   missing: missingIfTopic(
     "_schemas",
-    "The cluster has schemas, but this node runs no schema registry. Unless one runs elsewhere, records with a schema cannot be read or written. --registry starts it",
+    "The cluster has schemas, but this node runs no schema registry. Unless one runs elsewhere, records with a schema cannot be read or written. SQL, Connect and the console only find the registry of their own node. --registry starts it",
   ),
 });

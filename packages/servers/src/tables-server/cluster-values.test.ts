@@ -5,7 +5,7 @@ import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { readSchemaPrefix } from "@samsa/registry/values";
 import { startNode } from "samsa";
-import { clusterValues } from "./cluster-values.ts";
+import { clusterValues, configuredRegistry } from "./cluster-values.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 /** The Avro integer 7 with schema 1. */
@@ -33,6 +33,15 @@ test("a record with a schema is decoded with the cluster's registry, with the no
   const values = clusterValues(kafka, node.clientOptions, world);
   await values.load(reference);
   assert.partialDeepStrictEqual([values.hasRegistry, values.decode(reference)], [true, { plain: 7 }]);
+});
+
+test("samsa.tables.registry takes precedence over the node's registry, which alone gets the node's token", () => {
+  const url = "http://127.0.0.1:8081";
+  const own = { url, publicUrl: "http://node-1:8081", token: "secret", tls: () => undefined, isListening: () => true };
+  assert.deepEqual(configuredRegistry("http://other:8081", own), { url: "http://other:8081" });
+  for (const setting of [undefined, "http://node-1:8081/", "http://localhost:8081"])
+    assert.deepEqual(configuredRegistry(setting, own), { url, token: "secret" });
+  assert.equal(configuredRegistry(undefined, undefined), undefined);
 });
 
 test("in a cluster without a registry, a record with a schema does not wait", async () => {

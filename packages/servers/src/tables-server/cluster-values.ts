@@ -9,9 +9,21 @@ import { LakeError, registryValues, type ValueReader } from "@samsa/lake";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import { SchemaStore } from "@samsa/registry/values";
 import { isLoopback } from "../http-security/open-listener.ts";
+import { registryOptionsOf, type Sibling } from "../server-setup/setup.ts";
 
 /** How long it is remembered that the cluster has no registry: binary records may look as if they had a schema. */
 const missingMs = 1000;
+
+/**
+ * `url`, the value of `samsa.tables.registry`, takes precedence: in the node's own registry, the same ids belong to other
+ * schemas. If it names that registry, the node logs in with its token.
+ */
+export function configuredRegistry(url: string | undefined, own: Sibling | undefined): RegistryOptions | undefined {
+  if (url === undefined) return own && registryOptionsOf(own);
+  const originOf = (text: string) => URL.parse(text)?.origin.replace("//localhost", "//127.0.0.1");
+  const isOwn = own !== undefined && [own.url, own.publicUrl].some((each) => originOf(each) === originOf(url));
+  return isOwn ? registryOptionsOf(own) : { url };
+}
 
 export function valuesAt(options: RegistryOptions, world: World): ValueReader {
   const api = new RegistryApi(world, world.logger, registrySettings(options, world.logger));

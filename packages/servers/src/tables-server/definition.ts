@@ -16,7 +16,7 @@ export interface TablesSettings {
   readonly catalog: CatalogSettings | undefined;
   /** How long records may be missing in a table that nobody reads through the catalog. */
   readonly commitIntervalMs: number;
-  /** The URL of a schema registry, if the node has none of its own. */
+  /** The URL of a schema registry, which takes precedence over the node's own. */
   readonly registry: string | undefined;
   readonly logDirectories: readonly string[];
 }

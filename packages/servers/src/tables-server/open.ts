@@ -4,8 +4,8 @@ import { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
 import { StoredVersions, Tables, type TableVersions } from "@samsa/lake";
 import { listenAt } from "../http-security/api-server.ts";
-import { type OpenServer, registryOptionsOf, type ServerContext } from "../server-setup/setup.ts";
-import { clusterValues, valuesAt } from "./cluster-values.ts";
+import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
+import { clusterValues, configuredRegistry, valuesAt } from "./cluster-values.ts";
 import type { TablesSettings } from "./definition.ts";
 import { allowAnonymous, createAuthenticator } from "./login.ts";
 import type { MessageFromTables, TopicsMessage } from "./messages.ts";
@@ -19,8 +19,7 @@ export async function open(
 ): Promise<OpenServer> {
   if (node === undefined) throw new Error("The server of the tables needs a node.");
   const { place: location, catalog, commitIntervalMs, logDirectories } = settings;
-  const sibling = siblings.get("registry");
-  const registry = sibling ? registryOptionsOf(sibling) : settings.registry && { url: settings.registry };
+  const registry = configuredRegistry(settings.registry, siblings.get("registry"));
   const kafka = new Kafka({ ...own, logger: world.logger, clientId: "samsa-tables" });
   const tables = new Tables({
     ...{ world, kafka, commitIntervalMs, logDirectories },
