@@ -91,12 +91,15 @@ async function completed(
   return withAdded(create, keys, values, properties);
 }
 
-function nothingFound(name: string, topic: string, format: FormatName | undefined, { newest }: TopicTypes): string {
+function nothingFound(name: string, topic: string, format: FormatName | undefined, types: TopicTypes): string {
   if (format !== undefined && isRegistryFormat(format)) return `The registry has no schema ${topic}-value.`;
+  const unknown = types.hasRegistry
+    ? "is neither JSON nor has a schema in the registry"
+    : "is not JSON, and this server has no schema registry";
   const reason =
-    newest === undefined
+    types.newest === undefined
       ? `the topic ${topic} has no record that you can read`
-      : `the newest record of ${topic} is neither JSON nor has a schema in the registry`;
+      : `the newest record of ${topic} ${unknown}`;
   return `${name} needs columns${format === undefined ? " and a VALUE_FORMAT" : ""}, because ${reason}.`;
 }
 

@@ -305,3 +305,14 @@ test("a server that cannot execute an INSERT INTO query refuses DROP until the q
   await second.run`TERMINATE ALL;`;
   await second.run`DROP STREAM merged;`;
 });
+
+test("a server without a registry says so if it cannot infer the columns of a topic", async () => {
+  await kafka.producer().send("with-schema", { value: Buffer.from([0, 0, 0, 0, 1, 14]) });
+  await using plain = await openSql({
+    brokers: node.bootstrapServers,
+    stateDirectory,
+    logger: silentLogger,
+    serviceId: "plain",
+  });
+  await assert.rejects(plain.run`CREATE STREAM inferred WITH (KAFKA_TOPIC = 'with-schema');`, /has no schema registry/);
+});

@@ -58,6 +58,10 @@ export class TopicTypes {
     this.header = new TypesHeaderReader().read(lastHeader(this.newest?.headers ?? [], typesHeaderName), topic);
   }
 
+  get hasRegistry(): boolean {
+    return this.#registry.isConfigured;
+  }
+
   /** Undefined if the part has neither a schema nor JSON. Rejects if its schema is of another format than the given. */
   async of(part: RecordPart, given: DeclaredFormat): Promise<PartType | undefined> {
     const { name } = given;
