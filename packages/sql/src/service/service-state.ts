@@ -122,11 +122,14 @@ export class ServiceState {
     properties: ReadonlyMap<string, string>,
     user?: AuthenticatedUser,
   ): Promise<ExecutedStatement> {
-    const { kafka, environment, registry } = this.#options;
+    const { kafka, environment, functions, registry } = this.#options;
     let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
     const done = await this.#log.write(async () => {
       const before = this.#catalogue;
-      checked = applyStatement(statement, before, this.applyOptions(properties));
+      const { result, overloads } = functions.recordOverloads(() =>
+        applyStatement(statement, before, this.applyOptions(properties)),
+      );
+      checked = result;
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
       const prepared = await prepareStatement(checked, {
@@ -138,6 +141,7 @@ export class ServiceState {
       return {
         statement: printStatement(statement),
         properties: Object.fromEntries(properties),
+        ...(overloads.length > 0 && { overloads }),
         ...prepared,
       };
     });
@@ -160,10 +164,10 @@ export class ServiceState {
   }
 
   #replay(
-    { version, statement: text, properties, starts, author }: LoggedStatement,
+    { version, statement: text, properties, starts, author, overloads = [] }: LoggedStatement,
     number: number,
   ): StatementOutcome | Error {
-    const outcome = this.#apply(text, {
+    const outcome = this.#apply(text, overloads, {
       ...this.applyOptions(new Map(Object.entries(properties)), number),
       starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
       version,
@@ -183,8 +187,9 @@ export class ServiceState {
     return outcome;
   }
 
-  #apply(text: string, options: ApplyOptions): StatementOutcome | Error {
+  #apply(text: string, overloads: readonly string[], options: ApplyOptions): StatementOutcome | Error {
     try {
+      options.functions.requireOverloads(overloads);
       const [statement] = parseStatements(text);
       if (statement === undefined || !isCatalogueStatement(statement)) return new Error("it has no effect");
       return applyStatement(statement, this.#catalogue, options);

@@ -14,8 +14,10 @@ function named(name: string, parameters: readonly string[]): SqlFunction {
 
 const registry = new FunctionRegistry(
   [named("pick", ["DOUBLE"]), named("PICK", ["BIGINT"]), named("PICK", ["VARCHAR"]), named("PICK", ["ARRAY<T>", "T"])],
-  [named("PICK", ["INT..."]), named("PICK", ["VARCHAR", "(INT) => BOOLEAN"]), named("PICK", ["VARCHAR", "INT..."])],
   [
+    named("PICK", ["INT..."]),
+    named("PICK", ["VARCHAR", "(INT) => BOOLEAN"]),
+    named("PICK", ["VARCHAR", "INT..."]),
     aggregate("TOTAL", [], "INT", {
       initial: () => 0,
       add: (total: number) => total + 1,

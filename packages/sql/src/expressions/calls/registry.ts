@@ -20,10 +20,17 @@ export function createFunctionRegistry(
 
 export class FunctionRegistry {
   readonly #signatures = new Map<string, Signature[]>();
+  /** The user-defined overloads of built-in functions, each with its name and its parameters. */
+  readonly #overloads = new Map<Signature, string>();
+  /** Set while `recordOverloads` runs. */
+  #chosenOverloads: Set<string> | undefined;
 
-  constructor(...lists: readonly (readonly SqlFunction[])[]) {
-    for (const definition of lists.flat()) {
+  constructor(builtIn: readonly SqlFunction[], userDefined: readonly SqlFunction[] = []) {
+    const builtInNames = new Set(builtIn.map(({ name }) => name));
+    for (const definition of [...builtIn, ...userDefined]) {
       const signature = signatureOf(definition);
+      if (userDefined.includes(definition) && builtInNames.has(signature.definition.name))
+        this.#overloads.set(signature, signatureText({ ...signature, result: undefined }));
       const others = this.#signatures.get(signature.definition.name);
       if (others === undefined) this.#signatures.set(signature.definition.name, [signature]);
       else others.push(signature);
@@ -49,6 +56,26 @@ export class FunctionRegistry {
     return this.#signatures.get(name)?.some(({ parameters }) => parameters[index]?.kind === "unit") ?? false;
   }
 
+  /**
+   * Returns the result of `plan`, which must be synchronous, and the user-defined overloads of built-in functions that it
+   * has chosen. A server without them would choose the built-in function, and compute other results.
+   */
+  recordOverloads<Result>(plan: () => Result): { readonly result: Result; readonly overloads: readonly string[] } {
+    const chosen = new Set<string>();
+    this.#chosenOverloads = chosen;
+    try {
+      return { result: plan(), overloads: [...chosen] };
+    } finally {
+      this.#chosenOverloads = undefined;
+    }
+  }
+
+  /** Throws if one of the overloads that `recordOverloads` has returned is missing. */
+  requireOverloads(overloads: readonly string[]): void {
+    const missing = overloads.find((overload) => ![...this.#overloads.values()].includes(overload));
+    if (missing !== undefined) throw new Error(`The user-defined function ${missing} does not exist.`);
+  }
+
   /** The overload that matches best; the first of several. */
   choose(call: Call, given: readonly Argument[]): Match {
     const { name } = call.name;
@@ -65,7 +92,11 @@ export class FunctionRegistry {
       const found = matchSignature(signature, given);
       if (found !== undefined && found.cost < (best?.cost ?? Number.POSITIVE_INFINITY)) best = found;
     }
-    if (best !== undefined) return best;
+    if (best !== undefined) {
+      const overload = this.#overloads.get(best.signature);
+      if (overload !== undefined) this.#chosenOverloads?.add(overload);
+      return best;
+    }
     const possible = [...new Set(signatures.map(signatureText))].join("\n  ");
     throw new Refusal(
       call,

@@ -26,6 +26,8 @@ export interface NewStatement {
   readonly properties: Readonly<Record<string, string>>;
   /** For a new query that only reads new rows: the end offsets of each topic, by partition. */
   readonly starts?: Readonly<Record<string, readonly number[]>>;
+  /** The user-defined overloads of built-in functions that the statement calls, such as `SQRT(INTEGER)`. */
+  readonly overloads?: readonly string[];
   /** The authenticated user. */
   readonly author?: Author;
 }

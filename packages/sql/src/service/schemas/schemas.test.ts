@@ -316,3 +316,19 @@ test("a server without a registry says so if it cannot infer the columns of a to
   });
   await assert.rejects(plain.run`CREATE STREAM inferred WITH (KAFKA_TOPIC = 'with-schema');`, /has no schema registry/);
 });
+
+test("on a server without a user-defined overload, a statement with it does not use the built-in function", async () => {
+  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "overloaded" };
+  const functions = [scalar("SQRT", ["INT"], "DOUBLE", () => -1)];
+  await using first = await openSql({ ...options, functions });
+  await first.run`CREATE STREAM areas (n INT, x DOUBLE) WITH (KAFKA_TOPIC = 'areas', PARTITIONS = 1, VALUE_FORMAT = 'JSON');`;
+  await first.run`CREATE STREAM built_in AS SELECT SQRT(x) AS side FROM areas;`;
+  await first.run`CREATE STREAM overloaded AS SELECT SQRT(n) AS side FROM areas;`;
+  const errors: string[] = [];
+  await using _second = await openSql({ ...options, logger: { ...silentLogger, error: (text) => errors.push(text) } });
+  assert.equal(errors.length, 1);
+  assert.match(
+    errors.join(),
+    /Statement 2 cannot be executed here: The user-defined function SQRT\(INT\w*\) does not exist/,
+  );
+});
