@@ -92,6 +92,25 @@ export class DiskTimeLeft {
   }
 }
 
+export interface DiskUsage {
+  readonly totalBytes: number;
+  readonly usableBytes: number;
+  /** The size of the node's logs on the disk. */
+  readonly logBytes: number;
+  /** Null unless the disk is filling. */
+  readonly secondsLeft: number | null;
+}
+
+/**
+ * Whether somebody should make room. The shares refer to the space that the node can use, its logs and the free space,
+ * because a large disk that is mostly filled by other programs has enough room for a small node.
+ */
+export function isDiskLow({ totalBytes, usableBytes, logBytes, secondsLeft }: DiskUsage): boolean {
+  const freeShare = usableBytes / (usableBytes + logBytes);
+  if (freeShare < 0.15 || usableBytes < Math.min(2 ** 30, totalBytes / 10)) return true;
+  return freeShare < 0.5 && secondsLeft !== null && secondsLeft < 86_400;
+}
+
 const units = [
   { name: "days", seconds: 86_400 },
   { name: "hours", seconds: 3600 },

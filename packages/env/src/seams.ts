@@ -7,8 +7,9 @@ export type { Clock, Timer } from "./clock.ts";
 export { Backoff, type BackoffBounds, backoffMs } from "./common/backoff.ts";
 export { BoundedMap } from "./common/bounded-map.ts";
 export { errorOf, messageOf } from "./common/errors.ts";
+export { readableDuration, readableSize } from "./common/readable-units.ts";
 export { sleep } from "./common/sleep.ts";
-export { DiskTimeLeft } from "./disk-time-left.ts";
+export { DiskTimeLeft, type DiskUsage, isDiskLow } from "./disk-time-left.ts";
 export {
   type File,
   type FileLock,

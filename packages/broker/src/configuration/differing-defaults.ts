@@ -3,7 +3,7 @@
  * that a topic keeps would depend on its leader.
  */
 import type { Timer, World } from "@samsa/env";
-import { BrokerConfig, configSource, describeTopicConfigs, topicSynonyms } from "@samsa/metadata/configuration";
+import { configSource, topicDefaultsOf, topicSynonyms } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import { describeConfigsRequest } from "@samsa/protocol/messages/describe-configs-request";
@@ -89,19 +89,16 @@ export class DifferingDefaults {
     const settings = result.configs.flatMap(({ name, value, configSource: source }) =>
       value === null || source === configSource.default ? [] : [[name, value] as const],
     );
-    const other = defaultsOf(BrokerConfig.ofFile(new Map(settings)));
-    const differences = [...defaultsOf(this.#configuration.current)]
+    const other = topicDefaultsOf(new Map(settings));
+    const differences = [...topicDefaultsOf(this.#configuration.current)]
       .filter(([key, value]) => other.get(key) !== value)
-      .map(([key, value]) => `${key} is ${value} on node ${this.#nodeId} and ${other.get(key)} on node ${id}`);
+      .map(
+        ([key, value]) =>
+          `${key} is ${value || "empty"} on node ${this.#nodeId} and ${other.get(key) || "empty"} on node ${id}`,
+      );
     if (differences.length === 0) return;
     this.#world.logger.warn(
       `The defaults for topics differ, so their replicas may keep different records: ${differences.join("; ")}. Give all nodes the same settings`,
     );
   }
-}
-
-/** By the topics' keys, so that the same time in hours and in milliseconds is no difference. */
-function defaultsOf(broker: BrokerConfig): Map<string, string> {
-  const described = describeTopicConfigs(new Map(), broker).filter(({ name }) => topicSynonyms.has(name));
-  return new Map(described.map(({ name, value }) => [name, value || "empty"]));
 }

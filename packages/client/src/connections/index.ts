@@ -11,6 +11,8 @@ export { forwardedAddress, forwardedFor, noUser, type Voucher } from "./sasl/for
 export { type LoginMessage, loginMessage } from "./sasl/login-message.ts";
 export { versionsMessage } from "./sasl/versions-message.ts";
 export {
+  type BrokerHealth,
+  type DiskHealth,
   type ServerDescription,
   type ServerState,
   type ServersOfBroker,

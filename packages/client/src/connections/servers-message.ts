@@ -4,6 +4,7 @@
  * user can change them.
  */
 
+import type { DiskUsage } from "@samsa/env";
 import type { MessageCodec, Reader } from "@samsa/protocol";
 import { type DescribeClusterRequest, describeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
 import {
@@ -23,15 +24,40 @@ export interface ServerDescription {
   readonly requiresLogin: boolean;
 }
 
+export interface DiskHealth extends DiskUsage {
+  /** The log directory. */
+  readonly path: string;
+  /** Producers are refused when less than this is usable. */
+  readonly reserveBytes: number;
+  readonly state: "ok" | "low" | "full";
+}
+
+/** What health checks need to know about a broker, and Kafka's protocol does not tell. */
+export interface BrokerHealth {
+  readonly disks: readonly DiskHealth[];
+  readonly certificates: readonly { readonly listener: string; readonly expiresMs: number }[];
+  /** Null if the broker has none. The lag counts the closed segments of the partitions that it leads. */
+  readonly remoteStorage: {
+    /** Why copies fail; null if they do not. */
+    readonly problem: string | null;
+    readonly lagBytes: number;
+    readonly laggingTopics: readonly string[];
+  } | null;
+}
+
 export interface ServersOfBroker {
   readonly brokerId: number;
   /** The user of this connection, such as `User:anna`. */
   readonly principal: string;
   readonly servers: readonly ServerDescription[];
+  /** Only on request, and for users who may describe the cluster. */
+  readonly health?: BrokerHealth;
 }
 
 export interface ServersRequest extends DescribeClusterRequest {
   readonly includeServers?: boolean;
+  /** Requires `includeServers`. */
+  readonly includeHealth?: boolean;
 }
 
 export interface ServersResponse extends DescribeClusterResponse {
@@ -40,6 +66,7 @@ export interface ServersResponse extends DescribeClusterResponse {
 
 /** Kafka numbers its own tags from 0. */
 const tag = 9093;
+const healthText = "health";
 const brokerEndpoints = 1;
 const brokerBytesMin = 11;
 
@@ -50,15 +77,17 @@ export const serversRequest: MessageCodec<ServersRequest> = {
     writer.bool(message.includeClusterAuthorizedOperations ?? false);
     writer.uvarint(1);
     const begin = writer.beginTaggedField(tag);
-    writer.compactString("", "includeServers");
+    writer.compactString(message.includeHealth === true ? healthText : "", "includeServers");
     writer.endTaggedField(begin);
   },
   decode(reader, version) {
     if (version > 0) return describeClusterRequest.decode(reader, version);
+    const includeClusterAuthorizedOperations = reader.bool("includeClusterAuthorizedOperations");
+    const text = readTaggedText(reader, tag);
     return {
-      includeClusterAuthorizedOperations: reader.bool("includeClusterAuthorizedOperations"),
-      ...{ endpointType: brokerEndpoints, includeFencedBrokers: false },
-      includeServers: readTaggedText(reader, tag) !== undefined,
+      ...{ includeClusterAuthorizedOperations, endpointType: brokerEndpoints, includeFencedBrokers: false },
+      includeServers: text !== undefined,
+      ...(text === healthText && { includeHealth: true }),
     };
   },
 };

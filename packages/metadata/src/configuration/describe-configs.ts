@@ -5,7 +5,7 @@
  * Invariants: values of PASSWORD keys and of unknown keys are never returned; internal keys are listed only if they are
  * set.
  */
-import { type BrokerConfig, dynamicOnlyKeys, withNodeIdSynonym } from "./broker-config.ts";
+import { BrokerConfig, dynamicOnlyKeys, withNodeIdSynonym } from "./broker-config.ts";
 import { isDynamicBrokerKey } from "./dynamic-broker-config.ts";
 import { type ConfigKey, type ConfigScope, configDefinition } from "./keys/config-definition.ts";
 import { type ConfigType, type ConfigValue, formatConfigValue } from "./keys/config-value.ts";
@@ -261,4 +261,14 @@ function originOf(
     }
   }
   return { value: configDefinition("topic").get(name)?.defaultText ?? null, source: configSource.default };
+}
+
+/**
+ * The defaults for topics of a broker, or of one with these settings. They have the topics' keys, so that the same time
+ * in hours and in milliseconds is no difference.
+ */
+export function topicDefaultsOf(broker: BrokerConfig | ReadonlyMap<string, string>): Map<string, string> {
+  const config = broker instanceof BrokerConfig ? broker : BrokerConfig.ofFile(broker);
+  const described = describeTopicConfigs(new Map(), config).filter(({ name }) => topicSynonyms.has(name));
+  return new Map(described.map(({ name, value }) => [name, value ?? ""]));
 }

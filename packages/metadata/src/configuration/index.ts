@@ -29,6 +29,7 @@ export {
   describeClusterWideBrokerConfigs,
   describeGroupConfigs,
   describeTopicConfigs,
+  topicDefaultsOf,
 } from "./describe-configs.ts";
 export { configDocumentation } from "./documentation/config-documentation.ts";
 export { type DynamicLevel, dynamicBrokerConfigError, dynamicKeyErrors } from "./dynamic-broker-config.ts";

@@ -1,0 +1,46 @@
+/** The list of all checks. */
+import { KafkaError } from "@samsa/client";
+import { checkBackup } from "./checks/backup.ts";
+import { checkBrokers } from "./checks/brokers.ts";
+import { checkDisks } from "./checks/disks.ts";
+import { type Finding, finding, type Severity } from "./checks/finding.ts";
+import { checkNodes } from "./checks/nodes.ts";
+import { checkPartitions } from "./checks/partitions.ts";
+import { checkReassignments } from "./checks/reassignments.ts";
+import { checkSettings } from "./checks/settings.ts";
+import { checkServerWorkloads, checkTransactions } from "./checks/workloads.ts";
+import type { ClusterState, ServerWorkloads } from "./state/cluster-state.ts";
+
+const checks: readonly ((state: ClusterState) => Finding[])[] = [
+  checkNodes,
+  checkDisks,
+  checkPartitions,
+  checkBrokers,
+  checkSettings,
+  checkReassignments,
+  checkTransactions,
+  checkBackup,
+];
+const severities: readonly Severity[] = ["critical", "warning", "notice"];
+
+/** Returns the findings, the most severe first; none for a healthy cluster. */
+export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}): Finding[] {
+  const findings = [
+    ...checks.flatMap((check) => check(state)),
+    ...checkServerWorkloads(workloads),
+    ...failedChecks(state, workloads),
+  ];
+  return findings.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+}
+
+function failedChecks({ quorum, failedRequests }: ClusterState, workloads: ServerWorkloads): Finding[] {
+  const ofQuorum =
+    KafkaError.is(quorum) && !quorum.retriable ? [{ subject: "the quorum", reason: quorum.message }] : [];
+  return [...ofQuorum, ...failedRequests, ...(workloads.failedRequests ?? [])].map(({ subject, reason }) =>
+    finding("check-failed", "warning", {
+      cause: `Could not check ${subject}: ${reason}`,
+      advice:
+        "Check again when the other findings are resolved, as a user who may describe the cluster, its topics and their settings.",
+    }),
+  );
+}

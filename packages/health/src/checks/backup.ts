@@ -1,0 +1,36 @@
+/** The age of the last backup, and restores that have not finished. A cluster without any backup has no finding. */
+import { readableDuration } from "@samsa/env";
+import type { ClusterState } from "../state/cluster-state.ts";
+import { type Finding, finding } from "./finding.ts";
+import { listed } from "./sentences.ts";
+
+/** A daily backup has failed twice by then. */
+const backupAgeMsMax = 2 * 86_400_000;
+
+export function checkBackup(state: ClusterState): Finding[] {
+  return [...oldBackup(state), ...unfinishedRestore(state)];
+}
+
+function oldBackup({ lastBackupMs, nowMs }: ClusterState): Finding[] {
+  if (lastBackupMs === undefined || nowMs - lastBackupMs <= backupAgeMsMax) return [];
+  return [
+    finding("backup-old", "warning", {
+      cause: `The last backup is ${readableDuration(nowMs - lastBackupMs)} old.`,
+      advice: "Check the job that runs it, and back up to the same location:",
+      command: "samsa backup LOCATION",
+    }),
+  ];
+}
+
+function unfinishedRestore({ topicConfigs }: ClusterState): Finding[] {
+  const topics = [...topicConfigs.keys()].filter((name) => topicConfigs.get(name)?.get("samsa.restore.unfinished"));
+  if (topics.length === 0) return [];
+  return [
+    finding("restore-unfinished", "critical", {
+      cause: `The restore of ${listed(topics)} has not finished, so clients cannot use them.`,
+      advice: "If it does not run any more, continue it from the same location:",
+      command: "samsa restore LOCATION",
+      topics,
+    }),
+  ];
+}

@@ -1,0 +1,59 @@
+/** What Samsa's brokers report about themselves: certificates, remote storage and the processes of their servers. */
+import { readableDuration, readableSize } from "@samsa/env";
+import type { BrokerState, ClusterState } from "../state/cluster-state.ts";
+import { type Finding, finding } from "./finding.ts";
+import { listed } from "./sentences.ts";
+
+/** The same as for the warning in the node's log. */
+const certificateWarningMs = 14 * 86_400_000;
+
+export function checkBrokers({ brokers, nowMs }: ClusterState): Finding[] {
+  return brokers.flatMap((broker) => [...certificates(broker, nowMs), ...remoteStorage(broker), ...servers(broker)]);
+}
+
+function certificates({ id, health }: BrokerState, nowMs: number): Finding[] {
+  const expiring = (health?.certificates ?? []).filter(({ expiresMs }) => expiresMs - nowMs <= certificateWarningMs);
+  return Array.from(
+    Map.groupBy(expiring, ({ expiresMs }) => expiresMs),
+    ([expiresMs, same]) => {
+      const subject = `The certificate of ${same.map(({ listener }) => listener).join(" and ")} on node ${id}`;
+      const advice = `Replace its file; the node needs no restart. If "samsa security init" created it, run this in the same directory:`;
+      const fields = { advice, command: "samsa security certificate node", nodes: [id] };
+      const leftMs = expiresMs - nowMs;
+      return leftMs > 0
+        ? finding("certificate-expiring", "warning", {
+            cause: `${subject} expires in ${readableDuration(leftMs)}.`,
+            ...fields,
+          })
+        : finding("certificate-expired", "critical", {
+            cause: `${subject} expired ${readableDuration(-leftMs)} ago, so new connections fail.`,
+            ...fields,
+          });
+    },
+  );
+}
+
+function remoteStorage({ id, health }: BrokerState): Finding[] {
+  const { problem = null, lagBytes = 0, laggingTopics = [] } = health?.remoteStorage ?? {};
+  if (problem === null || laggingTopics.length === 0) return [];
+  return [
+    finding("remote-storage-lagging", "warning", {
+      cause: `Node ${id} cannot copy ${readableSize(lagBytes)} of ${listed(laggingTopics)} to remote storage, so they stay on its disk: ${problem}`,
+      advice: "Repair the store or the node's access to it. The node retries by itself.",
+      nodes: [id],
+      topics: laggingTopics,
+    }),
+  ];
+}
+
+function servers({ id, servers: all = [] }: BrokerState): Finding[] {
+  return all
+    .filter(({ state }) => state === "failed" || state === "restarting")
+    .map(({ name, state }) =>
+      finding("server-failed", state === "failed" ? "critical" : "warning", {
+        cause: `The server ${name} of node ${id} ${state === "failed" ? "has failed" : "has crashed and is restarting"}.`,
+        advice: `The log of node ${id} has the reason.${state === "failed" ? " Remove it, and restart the node." : ""}`,
+        nodes: [id],
+      }),
+    );
+}

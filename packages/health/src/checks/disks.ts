@@ -1,0 +1,94 @@
+/** Log directories that have failed, are full, or will be full soon. */
+import type { DiskHealth } from "@samsa/client/connections";
+import { isDiskLow, readableDuration, readableSize } from "@samsa/env";
+import type { ClusterState, LogDirectory } from "../state/cluster-state.ts";
+import { type Finding, finding } from "./finding.ts";
+import { downBrokerIds, impactOn } from "./replicas.ts";
+import { topicsOf } from "./sentences.ts";
+
+type Replicas = NonNullable<LogDirectory["replicas"]>;
+
+export function checkDisks(state: ClusterState): Finding[] {
+  return state.brokers.flatMap(({ id, health }) => {
+    const directories = state.logDirectories.get(id) ?? [];
+    const failed = directories.filter(({ error }) => error !== undefined).map(({ path }) => path);
+    const disks = health?.disks ?? directories.flatMap(diskOfApacheKafka);
+    const replicasIn = (path: string) => directories.find((each) => each.path === path)?.replicas ?? [];
+    return [
+      ...(failed.length === 0 ? [] : [offlineDirectories(state, id, failed)]),
+      ...disks.filter((disk) => disk.state !== "ok").map((disk) => lowDisk(state, id, disk, replicasIn(disk.path))),
+    ];
+  });
+}
+
+/** The brokers with a full or failed disk, which explains their offline and lagging replicas. */
+export function brokersWithFailedDisks({ brokers, logDirectories }: ClusterState): number[] {
+  return brokers
+    .filter(
+      ({ id, health }) =>
+        health?.disks.some(({ state }) => state === "full") === true ||
+        logDirectories.get(id)?.some(({ error }) => error !== undefined) === true,
+    )
+    .map(({ id }) => id);
+}
+
+function diskOfApacheKafka({ path, totalBytes = -1, usableBytes = -1, replicas = [] }: LogDirectory): DiskHealth[] {
+  if (totalBytes < 0) return [];
+  const space = { totalBytes, usableBytes, logBytes: sizeOf(replicas), secondsLeft: null };
+  return [{ path, ...space, reserveBytes: 0, state: isDiskLow(space) ? "low" : "ok" }];
+}
+
+function sizeOf(replicas: Replicas): number {
+  return replicas.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0);
+}
+
+function offlineDirectories(state: ClusterState, id: number, paths: readonly string[]): Finding {
+  const lost = state.partitions.filter(({ offlineReplicas }) => offlineReplicas.includes(id));
+  const { severity, sentences } = impactOn(lost, downBrokerIds(state));
+  return finding("log-directory-offline", severity, {
+    cause: `The log directory ${paths.join(" and ")} of node ${id} has failed.${sentences}`,
+    advice: `Repair or replace the disk, and restart node ${id}. It copies missing replicas from their leaders.`,
+    nodes: [id],
+    topics: topicsOf(lost),
+  });
+}
+
+function lowDisk(state: ClusterState, id: number, disk: DiskHealth, replicas: Replicas): Finding {
+  const { path, usableBytes, totalBytes, logBytes, secondsLeft } = disk;
+  const space = `${readableSize(usableBytes)} of ${readableSize(totalBytes)} are free, and its logs have ${readableSize(logBytes)}`;
+  const fields = { ...freeingSpace(state, replicas), nodes: [id], topics: topicsOf(replicas) };
+  const subject = `The disk of ${path} on node ${id}`;
+  if (disk.state === "full")
+    return finding("disk-full", "critical", {
+      cause: `${subject} is full: ${space}. Producers are refused for partitions that no other broker can lead.`,
+      ...fields,
+    });
+  const forecast = secondsLeft === null ? "is nearly full" : `is full in ${readableDuration(secondsLeft * 1000)}`;
+  return finding("disk-low", "warning", { cause: `${subject} ${forecast}: ${space}.`, ...fields });
+}
+
+/** Retention only deletes whole segments, and nothing of compacted topics. */
+function freeingSpace({ topicConfigs }: ClusterState, replicas: Replicas): Pick<Finding, "advice" | "command"> {
+  const general = "Enlarge the disk, add a node, or delete topics";
+  const [largest] = Array.from(
+    Map.groupBy(replicas, ({ topic }) => topic),
+    ([topic, ofTopic]) => ({
+      topic,
+      configs: topicConfigs.get(topic),
+      bytes: sizeOf(ofTopic),
+      keptBytes: Math.floor(ofTopic.reduce((max, { sizeInBytes }) => Math.max(max, sizeInBytes), 0) / 2),
+    }),
+  )
+    .filter(({ topic, configs }) => !topic.startsWith("_") && configs?.get("cleanup.policy") === "delete")
+    .filter(({ keptBytes, configs }) => keptBytes >= Number(configs?.get("segment.bytes")))
+    .toSorted((a, b) => b.bytes - a.bytes);
+  if (largest === undefined)
+    return { advice: `${general}. This lists the largest replicas:`, command: "samsa log-dirs describe" };
+  const { topic, bytes, keptBytes, configs } = largest;
+  const isTiered = configs?.get("remote.storage.enable") === "true";
+  const effect = isTiered ? "keeps its older half only in remote storage" : "deletes its older half for good";
+  return {
+    advice: `${general}. Or shorten the retention of ${topic}, which has ${readableSize(bytes)} here. This ${effect}:`,
+    command: `samsa configs alter --topic=${topic} ${isTiered ? "local." : ""}retention.bytes=${keptBytes}`,
+  };
+}

@@ -1,0 +1,71 @@
+/** The result of a check: one cause, how bad it is, and what to do. */
+
+/** Scripts and alerts use the codes, so a code never changes its meaning. */
+export const findingCodes = [
+  "cluster-unreachable",
+  "no-quorum",
+  "node-down",
+  "voter-lagging",
+  "voter-replaced",
+  "partitions-offline",
+  "replicas-out-of-sync",
+  "single-replicas",
+  "no-spare-replica",
+  "min-insync-replicas-1",
+  "log-directory-offline",
+  "disk-low",
+  "disk-full",
+  "certificate-expiring",
+  "certificate-expired",
+  "settings-differ",
+  "reassignment-stalled",
+  "throttle-forgotten",
+  "transaction-hanging",
+  "server-failed",
+  "connector-failed",
+  "query-failed",
+  "table-lagging",
+  "remote-storage-lagging",
+  "backup-old",
+  "restore-unfinished",
+  "check-failed",
+] as const;
+
+export type FindingCode = (typeof findingCodes)[number];
+
+/**
+ * `critical`: clients or administrators get errors now. `warning`: they will, or will after one more failure. `notice`:
+ * a risk that may be intended.
+ */
+export type Severity = "critical" | "warning" | "notice";
+
+export interface Finding {
+  readonly code: FindingCode;
+  readonly severity: Severity;
+  /** What is wrong and what follows from it, in whole sentences. */
+  readonly cause: string;
+  /** What to do, in whole sentences. The last one introduces the command, and says if it deletes data. */
+  readonly advice: string;
+  /**
+   * A command line that begins with `samsa`, without the options for the connection. Null if the cure is outside the
+   * cluster, such as a new certificate.
+   */
+  readonly command: string | null;
+  /** The ids of the nodes that cause it. */
+  readonly nodes: readonly number[];
+  /** The topics that it affects. */
+  readonly topics: readonly string[];
+}
+
+export function needsAction({ severity }: Finding): boolean {
+  return severity !== "notice";
+}
+
+export function finding(
+  code: FindingCode,
+  severity: Severity,
+  fields: Pick<Finding, "cause" | "advice"> & Partial<Pick<Finding, "command" | "nodes" | "topics">>,
+): Finding {
+  const { cause, advice, command = null, nodes = [], topics = [] } = fields;
+  return { code, severity, cause, advice, command, nodes, topics };
+}

@@ -1,0 +1,82 @@
+/**
+ * Whether nodes may stop now: no partition falls below its `min.insync.replicas`, and a majority of the voters stays
+ * caught up.
+ */
+import { KafkaError, type TopicPartition } from "@samsa/client";
+import type { PartitionState, ReplicationState } from "../state/cluster-state.ts";
+import { downBrokerIds, liveInSyncReplicas, quorumLagMs } from "./replicas.ts";
+import { counted, listedNodes, listedPartitions } from "./sentences.ts";
+
+/** Kafka's default of `controller.quorum.fetch.timeout.ms`. */
+const voterLagMsMax = 2000;
+
+export interface NodeStopObstacle {
+  /** `unknown`: the quorum or the settings of a topic could not be read. */
+  readonly kind: "quorum" | "no-leader" | "below-min-insync-replicas" | "unknown";
+  /** True if waiting cannot help, because there are too few voters or replicas even when all are in sync. */
+  readonly isPermanent: boolean;
+  /** A whole sentence. */
+  readonly reason: string;
+  readonly partitions: readonly TopicPartition[];
+}
+
+export interface NodeStopCheck {
+  /** True if all obstacles are permanent: no later moment is better. A step that cannot be undone must check them, too. */
+  readonly mayStop: boolean;
+  readonly obstacles: readonly NodeStopObstacle[];
+}
+
+export function checkNodeStop(state: ReplicationState, nodeIds: readonly number[]): NodeStopCheck {
+  const obstacles = [...quorumObstacles(state, nodeIds), ...partitionObstacles(state, nodeIds)];
+  return { mayStop: obstacles.every(({ isPermanent }) => isPermanent), obstacles };
+}
+
+function quorumObstacles(state: ReplicationState, nodeIds: readonly number[]): NodeStopObstacle[] {
+  const { quorum } = state;
+  if (KafkaError.is(quorum)) {
+    const reason = quorum.retriable ? "No active controller responds." : `The quorum is unknown: ${quorum.message}.`;
+    return [{ kind: quorum.retriable ? "quorum" : "unknown", isPermanent: false, reason, partitions: [] }];
+  }
+  const others = quorum.voters.filter(({ id }) => !nodeIds.includes(id));
+  if (others.length === quorum.voters.length) return [];
+  const down = downBrokerIds(state);
+  const behind = others.filter((voter) => down.includes(voter.id) || quorumLagMs(quorum, voter) > voterLagMsMax);
+  const majority = Math.floor(quorum.voters.length / 2) + 1;
+  const remaining = others.length - behind.length;
+  if (remaining >= majority) return [];
+  const cause = behind.length === 0 ? "" : ` Down or not caught up: ${listedNodes(behind.map(({ id }) => id))}.`;
+  const reason = `The quorum needs ${majority} of its ${counted(quorum.voters.length, "voter")}, and ${remaining} would remain.${cause}`;
+  return [{ kind: "quorum", isPermanent: behind.length === 0, reason, partitions: [] }];
+}
+
+const consequences = {
+  "no-leader": "would have no leader",
+  "below-min-insync-replicas": "would fall below min.insync.replicas",
+  unknown: "might fall below min.insync.replicas, which could not be read",
+} as const;
+
+function partitionObstacles(state: ReplicationState, nodeIds: readonly number[]): NodeStopObstacle[] {
+  const down = downBrokerIds(state);
+  const affected = state.partitions.flatMap((partition) => {
+    const inSync = liveInSyncReplicas(partition, down);
+    const remaining = inSync.filter((id) => !nodeIds.includes(id));
+    const kind = remaining.length === inSync.length ? undefined : kindOf(partition, remaining.length);
+    if (kind === undefined) return [];
+    const missing = partition.replicas.filter((id) => !nodeIds.includes(id) && !remaining.includes(id));
+    return [{ partition, kind, missing, isPermanent: kind !== "unknown" && missing.length === 0 }];
+  });
+  return Array.from(Map.groupBy(affected, ({ kind, isPermanent }) => `${kind} ${isPermanent}`).values(), (group) => {
+    const { kind = "unknown", isPermanent = false } = group[0] ?? {};
+    const partitions = group.map(({ partition: { topic, partition } }) => ({ topic, partition }));
+    const missing = [...new Set(group.flatMap((each) => each.missing))].toSorted((a, b) => a - b);
+    const cause = missing.length === 0 ? "" : ` Not in sync: ${listedNodes(missing)}.`;
+    const reason = `${listedPartitions(partitions)} ${consequences[kind]}${isPermanent ? ", for lack of replicas" : ""}.${cause}`;
+    return { kind, isPermanent, reason, partitions };
+  });
+}
+
+function kindOf({ minInSyncReplicas }: PartitionState, remaining: number): keyof typeof consequences | undefined {
+  if (remaining === 0) return "no-leader";
+  if (minInSyncReplicas === undefined) return "unknown";
+  return remaining < minInSyncReplicas ? "below-min-insync-replicas" : undefined;
+}

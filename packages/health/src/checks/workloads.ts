@@ -1,0 +1,54 @@
+/** Hanging transactions, and the connectors, queries and tables on the servers. */
+import { readableDuration } from "@samsa/env";
+import type { ClusterState, ServerWorkloads } from "../state/cluster-state.ts";
+import { type Finding, finding } from "./finding.ts";
+import { shellArgument } from "./sentences.ts";
+
+const reasonLengthMax = 300;
+
+export function checkTransactions({ hangingTransactions, nowMs }: ClusterState): Finding[] {
+  return hangingTransactions.map(({ topic, partition, transactionStartOffset: offset, lastTimestamp }) =>
+    finding("transaction-hanging", "critical", {
+      cause: `A transaction in ${topic}-${partition} has been open for ${readableDuration(nowMs - lastTimestamp)}, and no coordinator knows it. Consumers with read_committed stop at offset ${offset}.`,
+      advice: "Abort it. Its records are discarded:",
+      command: `samsa transactions abort --topic=${topic} --partition ${partition} --start-offset ${offset}`,
+      topics: [topic],
+    }),
+  );
+}
+
+export function checkServerWorkloads({
+  failedConnectors = [],
+  failedQueries = [],
+  tables = [],
+}: ServerWorkloads): Finding[] {
+  const connectors = failedConnectors.map(({ name, reason }) =>
+    finding("connector-failed", "critical", {
+      cause: `The connector ${name} has failed: ${firstLine(reason)}`,
+      advice: "Remove the cause, and restart it:",
+      command: `samsa connect restart ${shellArgument(name)}`,
+    }),
+  );
+  const queries = failedQueries.map(({ id, reason }) =>
+    finding("query-failed", "critical", {
+      cause: `The query ${id} has failed: ${firstLine(reason)}`,
+      advice: "Remove the cause; the server restarts the query by itself. This shows its statement and its errors:",
+      command: `samsa sql --execute ${shellArgument(`EXPLAIN ${id};`)}`,
+    }),
+  );
+  const lagging = tables.flatMap(({ name, lag, problem, isRefused }) =>
+    problem === null
+      ? []
+      : finding("table-lagging", isRefused ? "critical" : "warning", {
+          cause: `The table ${name} is not written${lag === null ? "" : ` and lags by ${lag} records`}, so its topic's retention waits: ${firstLine(problem)}`,
+          advice: isRefused ? "Remove the cause." : "Remove the cause; the server retries by itself.",
+        }),
+  );
+  return [...connectors, ...queries, ...lagging];
+}
+
+/** Java's workers send whole stack traces. */
+function firstLine(reason: string): string {
+  const [line = ""] = reason.split("\n", 1);
+  return line.length > reasonLengthMax ? `${line.slice(0, reasonLengthMax)}…` : line;
+}

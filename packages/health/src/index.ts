@@ -1,0 +1,6 @@
+/** Health checks of a cluster: findings with their cause and a command, and whether nodes may stop. */
+export { checkHealth } from "./check-health.ts";
+export { type Finding, type FindingCode, findingCodes, needsAction, type Severity } from "./checks/finding.ts";
+export { checkNodeStop, type NodeStopCheck, type NodeStopObstacle } from "./checks/node-stop.ts";
+export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";
+export { readClusterState, readReplicationState } from "./state/read-cluster-state.ts";

@@ -1,0 +1,84 @@
+/** Everything that the checks know about a cluster at one moment. */
+import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
+import type { BrokerHealth, ServerDescription } from "@samsa/client/connections";
+
+type Result<Call extends (...parameters: never[]) => unknown> = Awaited<ReturnType<Call>>;
+
+export type Quorum = Result<Admin["cluster"]["quorum"]>;
+export type QuorumReplica = Quorum["voters"][number];
+export type Reassignment = Result<Admin["partitions"]["reassignments"]>[number];
+export type LogDirectory = NonNullable<Result<Admin["logDirs"]["describe"]>[number]["directories"]>[number];
+export type ConfigEntry = NonNullable<Result<Admin["configs"]["describe"]>[number]["configs"]>[number];
+
+export interface BrokerState {
+  readonly id: number;
+  /** `host:port`; undefined if only the assignments of partitions name the broker. */
+  readonly address: string | undefined;
+  /** `unreachable`: the controller has not fenced the broker, but it does not respond. */
+  readonly status: "up" | "fenced" | "unreachable";
+  /** Undefined for Apache Kafka, and without the permission to describe the cluster. */
+  readonly health?: BrokerHealth | undefined;
+  readonly servers?: readonly ServerDescription[] | undefined;
+}
+
+export interface PartitionState extends TopicPartition {
+  /** -1 without a leader. */
+  readonly leader: number;
+  readonly replicas: readonly number[];
+  readonly inSyncReplicas: readonly number[];
+  readonly offlineReplicas: readonly number[];
+  /** `min.insync.replicas`, but at most the number of replicas, as brokers apply it. Undefined if it is unknown. */
+  readonly minInSyncReplicas: number | undefined;
+}
+
+/** A request that has failed, so that some checks could not run. */
+export interface FailedRequest {
+  /** Such as "the log directories of node 2". */
+  readonly subject: string;
+  readonly reason: string;
+}
+
+/** The part of the state that decides whether a node may stop. */
+export interface ReplicationState {
+  readonly clusterId: string | null;
+  readonly brokers: readonly BrokerState[];
+  readonly partitions: readonly PartitionState[];
+  /** The error is retriable if no active controller has responded. */
+  readonly quorum: Quorum | KafkaError;
+}
+
+export interface HangingTransactionState extends TopicPartition {
+  readonly transactionStartOffset: number;
+  readonly lastTimestamp: number;
+}
+
+export interface ClusterState extends ReplicationState {
+  readonly nowMs: number;
+  /** By topic: the settings that the checks need. */
+  readonly topicConfigs: ReadonlyMap<string, ReadonlyMap<string, string>>;
+  /** By broker. */
+  readonly brokerConfigs: ReadonlyMap<number, readonly ConfigEntry[]>;
+  /** By broker. */
+  readonly logDirectories: ReadonlyMap<number, readonly LogDirectory[]>;
+  /** Undefined if they are unknown. */
+  readonly reassignments: readonly Reassignment[] | undefined;
+  readonly hangingTransactions: readonly HangingTransactionState[];
+  /** Undefined if there was no backup, or if the brokers do not tell. */
+  readonly lastBackupMs: number | undefined;
+  readonly failedRequests: readonly FailedRequest[];
+}
+
+/** What runs on the servers beside the brokers. */
+export interface ServerWorkloads {
+  readonly failedConnectors?: readonly { readonly name: string; readonly reason: string }[];
+  readonly failedQueries?: readonly { readonly id: string; readonly reason: string }[];
+  readonly tables?: readonly {
+    readonly name: string;
+    /** In records; null if it is unknown. */
+    readonly lag: number | null;
+    readonly problem: string | null;
+    /** Whether the problem remains until somebody changes something. */
+    readonly isRefused: boolean;
+  }[];
+  readonly failedRequests?: readonly FailedRequest[];
+}

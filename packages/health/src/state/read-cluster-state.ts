@@ -1,0 +1,184 @@
+/**
+ * Requests the state of a cluster.
+ *
+ * Invariant: the controller is requested last, because without a quorum its requests block their connection.
+ */
+import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
+import { serversRequest, serversResponse } from "@samsa/client/connections";
+import { Deadline } from "@samsa/client/internals";
+import type {
+  BrokerState,
+  ClusterState,
+  FailedRequest,
+  HangingTransactionState,
+  PartitionState,
+  ReplicationState,
+} from "./cluster-state.ts";
+
+export interface ReadStateOptions {
+  /** How long a broker or the controller may take to respond before it counts as down; 5 s by default. */
+  readonly nodeTimeoutMs?: number;
+}
+
+const defaultNodeTimeoutMs = 5000;
+const serversApi = { request: serversRequest, response: serversResponse, highestVersion: 0 };
+const topicKeys = [
+  ...["min.insync.replicas", "cleanup.policy", "segment.bytes", "remote.storage.enable", "samsa.restore.unfinished"],
+  ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
+];
+/** Kafka's default of `transaction.max.timeout.ms`. A coordinator has aborted every older transaction. */
+const transactionAgeMsMax = 900_000;
+
+/** Rejects with the client's error if no broker responds. */
+export async function readClusterState(kafka: Kafka, options: ReadStateOptions = {}): Promise<ClusterState> {
+  const reader = new StateReader(kafka, options);
+  const { topicConfigs, ...replicas } = await reader.replicas();
+  const up = replicas.brokers.filter(({ status }) => status === "up").map(({ id }) => id);
+  const [brokerConfigs, logDirectories, hangingTransactions, lastBackupMs] = await Promise.all([
+    reader.brokerConfigs(up),
+    reader.logDirectories(up),
+    reader.hangingTransactions(replicas.partitions.filter(({ leader }) => up.includes(leader))),
+    reader.lastBackupMs(),
+  ]);
+  const quorum = await reader.quorum();
+  const reassignments = KafkaError.is(quorum) ? undefined : await reader.reassignments();
+  return {
+    ...{ ...replicas, quorum, topicConfigs, brokerConfigs, logDirectories, reassignments, hangingTransactions },
+    lastBackupMs,
+    nowMs: kafka.cluster.world.clock.nowMs(),
+    failedRequests: reader.failedRequests,
+  };
+}
+
+/** Requests only what `checkNodeStop` needs. Rejects with the client's error if no broker responds. */
+export async function readReplicationState(kafka: Kafka, options: ReadStateOptions = {}): Promise<ReplicationState> {
+  const reader = new StateReader(kafka, options);
+  const { clusterId, brokers, partitions } = await reader.replicas();
+  return { clusterId, brokers, partitions, quorum: await reader.quorum() };
+}
+
+class StateReader {
+  readonly failedRequests: FailedRequest[] = [];
+  readonly #kafka: Kafka;
+  readonly #admin: Admin;
+  readonly #nodeTimeoutMs: number;
+
+  constructor(kafka: Kafka, { nodeTimeoutMs = defaultNodeTimeoutMs }: ReadStateOptions) {
+    this.#kafka = kafka;
+    this.#admin = kafka.admin({ brokerTimeoutMs: nodeTimeoutMs });
+    this.#nodeTimeoutMs = nodeTimeoutMs;
+  }
+
+  async replicas(): Promise<Pick<ClusterState, "clusterId" | "brokers" | "partitions" | "topicConfigs">> {
+    const { cluster, topics: topicsAdmin } = this.#admin;
+    const topics = await topicsAdmin.list();
+    const { clusterId, brokers: registered } = await cluster.describe({ includeFenced: true }).catch((error) => {
+      // Brokers before Kafka 4.0 do not report fenced ones.
+      if (KafkaError.is(error) && error.code === "UNSUPPORTED_VERSION") return cluster.describe();
+      throw error;
+    });
+    const [brokers, topicConfigs] = await Promise.all([
+      Promise.all(registered.map((broker) => this.#broker(broker))),
+      this.#topicConfigs(topics.map(({ name }) => name)),
+    ]);
+    const partitions = topics.flatMap(({ name: topic, partitions: ofTopic }) => {
+      const configured = topicConfigs.get(topic)?.get("min.insync.replicas");
+      return ofTopic.map(({ partition, leader, replicas, inSyncReplicas, offlineReplicas }) => ({
+        ...{ topic, partition, leader, replicas, inSyncReplicas, offlineReplicas },
+        minInSyncReplicas: configured === undefined ? undefined : Math.min(Number(configured), replicas.length),
+      }));
+    });
+    for (const id of new Set(partitions.flatMap(({ replicas }) => replicas)))
+      if (!brokers.some((broker) => broker.id === id)) brokers.push({ id, address: undefined, status: "fenced" });
+    return { clusterId, brokers: brokers.toSorted((a, b) => a.id - b.id), partitions, topicConfigs };
+  }
+
+  async #broker(broker: { id: number; host: string; port: number; isFenced: boolean }): Promise<BrokerState> {
+    const { id, host, port } = broker;
+    const address = `${host.includes(":") ? `[${host}]` : host}:${port}`;
+    if (broker.isFenced) return { id, address, status: "fenced" };
+    const { cluster } = this.#kafka;
+    const deadline = new Deadline(cluster.world.clock, this.#nodeTimeoutMs);
+    const message = () => ({ includeServers: true, includeHealth: true });
+    const response = await orError(cluster.send({ broker: id }, serversApi, message, { deadline }));
+    if (!KafkaError.is(response))
+      return { id, address, status: "up", health: response.ofBroker?.health, servers: response.ofBroker?.servers };
+    return { id, address, status: response.code === "UNSUPPORTED_VERSION" ? "up" : "unreachable" };
+  }
+
+  async #topicConfigs(names: readonly string[]): Promise<ClusterState["topicConfigs"]> {
+    const resources = names.map((name) => ({ type: "topic", name }) as const);
+    const described = await this.#admin.configs.describe(resources, { keys: topicKeys });
+    // A topic may have been deleted meanwhile.
+    const existing = described.filter(({ error }) => error?.code !== "UNKNOWN_TOPIC_OR_PARTITION");
+    return new Map(
+      this.#successful("the settings of topics", existing).map(({ name, configs = [] }) => [
+        name,
+        new Map(configs.map((entry) => [entry.name, entry.value ?? ""])),
+      ]),
+    );
+  }
+
+  async brokerConfigs(ids: readonly number[]): Promise<ClusterState["brokerConfigs"]> {
+    const described = await this.#admin.configs.describe(ids.map((id) => ({ type: "broker", name: String(id) })));
+    const found = this.#successful("the settings of brokers", described);
+    return new Map(found.map(({ name, configs = [] }) => [Number(name), configs]));
+  }
+
+  async lastBackupMs(): Promise<number | undefined> {
+    const described = await this.#admin.configs.describe([{ type: "broker", name: "" }]);
+    const [{ configs = [] } = {}] = this.#successful("the settings of brokers", described);
+    return Number(configs.find(({ name }) => name === "samsa.backup.last.timestamp")?.value) || undefined;
+  }
+
+  async logDirectories(ids: readonly number[]): Promise<ClusterState["logDirectories"]> {
+    const found = this.#successful("the log directories", await this.#admin.logDirs.describe(ids));
+    return new Map(found.map(({ broker, directories = [] }) => [broker, directories]));
+  }
+
+  async hangingTransactions(partitions: readonly PartitionState[]): Promise<HangingTransactionState[]> {
+    const { transactions } = this.#admin;
+    const subject = "open transactions";
+    const described = await transactions.producers(partitions.map(({ topic, partition }) => ({ topic, partition })));
+    const latestMs = this.#kafka.cluster.world.clock.nowMs() - transactionAgeMsMax;
+    // Retriable errors come from leaders that have changed meanwhile, or from failures that other checks report.
+    const lasting = described.filter(({ error }) => error?.retriable !== true);
+    const open = this.#successful(subject, lasting).flatMap(({ topic, partition, producers = [] }) =>
+      producers
+        .filter(({ transactionStartOffset, lastTimestamp }) => transactionStartOffset >= 0 && lastTimestamp <= latestMs)
+        .map((producer) => ({ topic, partition, ...producer })),
+    );
+    const onMissing = (error: KafkaError) => void this.#successful(subject, [{ error }]);
+    return (await this.#optional(subject, transactions.hanging(open, { onMissing }))) ?? [];
+  }
+
+  quorum(): Promise<ClusterState["quorum"]> {
+    return orError(this.#admin.cluster.quorum({ timeoutMs: this.#nodeTimeoutMs }));
+  }
+
+  reassignments(): Promise<ClusterState["reassignments"]> {
+    return this.#optional("reassignments", this.#admin.partitions.reassignments());
+  }
+
+  async #optional<Value>(subject: string, request: Promise<Value>): Promise<Value | undefined> {
+    const result = await orError(request);
+    if (!KafkaError.is(result)) return result;
+    this.#successful(subject, [{ error: result }]);
+    return undefined;
+  }
+
+  /** Records the first error of each subject. */
+  #successful<Each extends Outcome<object>>(subject: string, outcomes: readonly Each[]): Each[] {
+    const reason = outcomes.find(({ error }) => error !== undefined)?.error?.message;
+    if (reason !== undefined && !this.failedRequests.some((each) => each.subject === subject))
+      this.failedRequests.push({ subject, reason });
+    return outcomes.filter(({ error }) => error === undefined);
+  }
+}
+
+function orError<Value>(request: Promise<Value>): Promise<Value | KafkaError> {
+  return request.catch((error: unknown) => {
+    if (KafkaError.is(error)) return error;
+    throw error;
+  });
+}
