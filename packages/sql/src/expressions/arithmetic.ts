@@ -1,9 +1,12 @@
-/** `+ - * / %` and signs. Integers overflow as in Java; DECIMAL follows SQL's usual rules for precision and scale. */
+/**
+ * `+ - * / %` and signs. Integers overflow as in Java, which is reported. DECIMAL follows SQL's usual rules for precision
+ * and scale.
+ */
 
 import { powerOfTen } from "@samsa/values";
 import type { Infix, Prefix } from "../parser/expression-tree.ts";
 import { Refusal } from "../refusal.ts";
-import { type BigintValue, bigintOperators } from "../values/bigints.ts";
+import { type BigintValue, bigintOperators, fittedInt } from "../values/bigints.ts";
 import { divideRounded, rescale } from "../values/decimals.ts";
 import { precisionMax, withinLimits } from "../values/limits.ts";
 import { bigint, type DecimalSqlType, double, int, type SqlType, typeText, varchar } from "../values/sql-type.ts";
@@ -16,10 +19,13 @@ type Operator = "+" | "-" | "*" | "/" | "%";
 type Operation<Value> = (left: Value, right: Value) => Value;
 
 const intOperators: Readonly<Record<Operator, Operation<number>>> = {
-  "+": (left, right) => (left + right) | 0,
-  "-": (left, right) => (left - right) | 0,
-  "*": Math.imul,
-  "/": (left, right) => (left / right) | 0,
+  "+": (left, right) => fittedInt(left + right),
+  "-": (left, right) => fittedInt(left - right),
+  "*": (left, right) => {
+    const product = Math.imul(left, right);
+    return product === left * right ? product : fittedInt(bigintOperators["*"](left, right));
+  },
+  "/": (left, right) => fittedInt(Math.trunc(left / right)),
   "%": (left, right) => (left % right) | 0,
 };
 
@@ -152,7 +158,7 @@ export function compileSign(node: Prefix, value: CompiledExpression): CompiledEx
 }
 
 const negations: Partial<Record<SqlType["kind"], (number: never) => SqlValue>> = {
-  INT: (number: number) => -number | 0,
+  INT: (number: number) => fittedInt(-number),
   BIGINT: (number: BigintValue) => bigintOperators["-"](0, number),
   DECIMAL: (digits: bigint) => -digits,
 };

@@ -2,11 +2,13 @@
  * Implicit conversions between types. Columns are only widened; literals also convert to what they are used with:
  * `'12'` is a number among numbers, `'yes'` a BOOLEAN among booleans, and `5` a text among texts.
  */
+
 import { messageOf } from "@samsa/env";
 import type { Node } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
 import { type Conversion, castOf, castOfPlain, identityConversion } from "../values/casts.ts";
 import { parseDecimal, rescale, typeOfDecimal } from "../values/decimals.ts";
+import { reportMisfit, takeMisfits } from "../values/misfits.ts";
 import { bigint, int, type SqlType, typeText } from "../values/sql-type.ts";
 import { isNumber, wideningOf, widerType } from "../values/widening.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
@@ -42,9 +44,17 @@ function noConversion(from: SqlType, to: SqlType, node: Node): Refusal {
 function coerceLiteral({ evaluate }: CompiledExpression, from: SqlType, to: SqlType, node: Node): CompiledExpression {
   const convert = castOf(from, to, castOfLiteral);
   if (convert === undefined) throw noConversion(from, to, node);
+  takeMisfits();
   const value = evaluate([]);
   try {
-    return compiledLiteral(to, value === null ? null : convert(value));
+    const converted = value === null ? null : convert(value);
+    const misfits = takeMisfits();
+    if (misfits.length === 0) return compiledLiteral(to, converted);
+    const evaluateAgain = () => {
+      for (const misfit of misfits) reportMisfit(misfit);
+      return converted;
+    };
+    return { type: to, evaluate: evaluateAgain, isLiteral: true };
   } catch (error) {
     throw new Refusal(node, messageOf(error));
   }

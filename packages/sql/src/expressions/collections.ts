@@ -1,4 +1,5 @@
 /** The constructors ARRAY[…], MAP(…) and STRUCT(…), and access with `[…]` and `->`. */
+
 import type {
   ArrayConstructor,
   Field,
@@ -9,6 +10,8 @@ import type {
 import { nearestName } from "../parser/nearest-name.ts";
 import type { Node } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
+import { mapOfEntries, ownKeyOf } from "../values/maps.ts";
+import { reportMisfit } from "../values/misfits.ts";
 import { bigint, type SqlType, typeText } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { coerce, commonType } from "./coerce.ts";
@@ -54,17 +57,15 @@ export function compileMap(
     items,
     node.entries.map((entry) => entry.value),
   );
-  const nullKey = key.type.kind === "VARCHAR" ? "null" : null;
-  return composeExpression(
-    { kind: "MAP", keys: key.type, values: item.type },
-    [...key.values, ...item.values],
-    (row) => {
-      const map = new Map<SqlValue, SqlValue>();
-      for (const [index, { evaluate }] of key.values.entries()) {
-        map.set(evaluate(row) ?? nullKey, item.values[index]?.evaluate(row) ?? null);
-      }
-      return map;
-    },
+  const nullKey = (): SqlValue => {
+    if (key.type.kind !== "VARCHAR") return null;
+    reportMisfit("A key of the MAP is NULL, so it is the text 'null'.");
+    return "null";
+  };
+  return composeExpression({ kind: "MAP", keys: key.type, values: item.type }, [...key.values, ...item.values], (row) =>
+    mapOfEntries(
+      key.values.map(({ evaluate }, index) => [evaluate(row) ?? nullKey(), item.values[index]?.evaluate(row) ?? null]),
+    ),
   );
 }
 
@@ -139,7 +140,7 @@ function compileEntry(map: CompiledExpression, type: SqlType, key: CompiledExpre
     type,
     evaluate: (row) => {
       const entries = map.evaluate(row) as ReadonlyMap<SqlValue, SqlValue> | null;
-      return entries?.get(key.evaluate(row)) ?? null;
+      return entries?.get(ownKeyOf(entries, key.evaluate(row))) ?? null;
     },
   };
 }

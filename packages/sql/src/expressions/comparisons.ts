@@ -1,10 +1,12 @@
 /** `=`, `<` and the like, IS DISTINCT FROM, BETWEEN and IN. A comparison with NULL is false, not NULL. */
+
 import { messageOf } from "@samsa/env";
 import type { Between, Expression, In } from "../parser/expression-tree.ts";
 import type { Node } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
 import { castOf } from "../values/casts.ts";
 import { compareValues, isSameValue } from "../values/comparing.ts";
+import { takeMisfits } from "../values/misfits.ts";
 import { bigint, boolean, type SqlType, timestamp, typeText } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { parseTimestamp } from "../values/time-text.ts";
@@ -159,7 +161,11 @@ export function compileIn(
 
 function isConstant(items: readonly CompiledExpression[], type: SqlType): boolean {
   const isPlain = isNumber(type) || isMoment(type) || type.kind === "VARCHAR" || type.kind === "BOOLEAN";
-  return isPlain && items.every((item) => item.isLiteral);
+  if (!isPlain || !items.every((item) => item.isLiteral)) return false;
+  // An item that overflows is evaluated for each row, which reports it.
+  takeMisfits();
+  for (const { evaluate } of items) evaluate([]);
+  return takeMisfits().length === 0;
 }
 
 function inSet(subject: CompiledExpression, items: readonly CompiledExpression[]): CompiledExpression["evaluate"] {

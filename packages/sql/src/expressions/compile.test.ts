@@ -1,4 +1,5 @@
 /** Every expression is either refused with its position, or returns values of its declared type. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
@@ -6,6 +7,7 @@ import fc, { type Arbitrary } from "fast-check";
 import { builtInFunctions } from "../functions/built-in.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import { Refusal } from "../refusal.ts";
+import { takeMisfits } from "../values/misfits.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { type SqlType, typeText } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -139,7 +141,6 @@ test("a random expression either fails to compile or evaluates to values of its 
   const context = {
     functions,
     resolveType: (dataType: Parameters<typeof resolveType>[0]) => resolveType(dataType, new Map()),
-    report: ({ cause }: Error) => assert(!(cause instanceof TypeError), cause as TypeError),
   };
   const property = fc.property(anyExpression, (text) => {
     const [select] = parseStatements(`SELECT ${text} FROM t`);
@@ -148,6 +149,7 @@ test("a random expression either fails to compile or evaluates to values of its 
       const { type, evaluate } = compile(select.items[0].value, scope, context);
       compiled++;
       for (const row of rows) assert(type === null || isOfType(evaluate(row), type), text);
+      assert.doesNotMatch(takeMisfits().join(), /TypeError/, text);
     } catch (error) {
       // Operators throw a plain Error for values that they cannot calculate.
       if (!(error instanceof Refusal) && (error as Error).name !== "Error") throw error;

@@ -2,6 +2,7 @@
  * Compiles expressions to closures, once for each query; SQL text never becomes JavaScript code. Operands are compiled
  * before their node, because their types determine what it does.
  */
+
 import type { Column, Expression, Infix, Prefix } from "../parser/expression-tree.ts";
 import { Refusal } from "../refusal.ts";
 import { castOf } from "../values/casts.ts";
@@ -18,6 +19,7 @@ import { compileLike } from "./like.ts";
 import { compileLiteral, compileNumber } from "./literals.ts";
 import { compileAnd, compileCondition, compileNot, compileOr } from "./logic.ts";
 import { referencesColumn } from "./mentions.ts";
+import { reportingNullOperands, takesNull } from "./null-operands.ts";
 import type { Scope } from "./scope.ts";
 
 export function compile(expression: Expression, scope: Scope, context: CompileContext): CompiledExpression {
@@ -48,7 +50,10 @@ class ScopedCompiler implements Compiler {
   compile(expression: Expression): CompiledExpression {
     // An expression that uses a lambda parameter cannot be precomputed in the row.
     const slot = referencesColumn(expression, this.#variables) ? undefined : this.#scope.known(expression);
-    if (slot === undefined) return this.#compileParts(expression);
+    if (slot === undefined) {
+      const compiled = this.#compileParts(expression);
+      return takesNull(expression) ? reportingNullOperands(compiled) : compiled;
+    }
     const { index, type } = slot;
     return { type, evaluate: (row) => row[index] ?? null };
   }

@@ -11,8 +11,6 @@ export interface CompileContext {
   readonly functions: FunctionRegistry;
   /** Resolves own types from the catalogue. */
   readonly resolveType: (dataType: DataType) => SqlType;
-  /** Called when a function fails and is replaced by NULL. */
-  readonly report?: (failure: Error) => void;
 }
 
 /** A lambda parameter. Its value changes with each call. */

@@ -1,8 +1,10 @@
 /** For tests: evaluates an expression to text. */
+
 import { createSimulation } from "@samsa/env/simulated";
 import { builtInFunctions } from "../functions/built-in.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import { Refusal, withSqlErrors } from "../refusal.ts";
+import { takeMisfits } from "../values/misfits.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { bigint, typeText } from "../values/sql-type.ts";
 import { valueText } from "../values/value-text.ts";
@@ -35,17 +37,17 @@ export function evaluateTyped(expression: string): EvaluationResult {
   const [statement] = parseStatements(text);
   const item = statement?.type === "select" ? statement.items[0] : undefined;
   if (item?.type !== "value") throw new Error(`'${expression}' is not an expression.`);
-  const failures: string[] = [];
   const context = {
     functions,
     resolveType: (type: Parameters<typeof resolveType>[0]) => resolveType(type, new Map()),
-    report: (error: Error) => failures.push(error.message),
   };
   const { type, evaluate } = withSqlErrors(text, () => compile(item.value, scope, context));
   try {
+    takeMisfits();
     const value = evaluate(row);
+    const failure = takeMisfits().find((misfit) => /^\w+ failed: /.test(misfit));
     const shown = value === null || type === null ? "NULL" : valueText(value, type);
-    return { type: type === null ? "NULL" : typeText(type), value: failures[0] ?? shown };
+    return { type: type === null ? "NULL" : typeText(type), value: failure ?? shown };
   } catch (error) {
     if (!Error.isError(error) || type === null) throw error;
     return { type: typeText(type), value: error === nullOperand ? "NULL" : error.message };

@@ -84,12 +84,12 @@ export function databaseValueReader(
   if (envelope === "UNWRAPPED") return (bytes, row, from, origin) => read(documentOf(bytes, origin), row, from);
   const operationAt = columns.findIndex(({ name }) => name === operationColumn);
   return (bytes, row, from, origin) => {
-    const { plain, type, isJson } = documentOf(bytes, origin);
+    const { plain, type, isJson, replacedText } = documentOf(bytes, origin);
     if (!isEnvelope(plain) || !isOperation(plain.op))
       throw new Error("The value is not a change in Debezium's envelope.");
     notes.operation = plain.op;
     const data = (plain.op === "d" ? plain.before : plain.after) ?? null;
-    if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson }, row, from);
+    if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t") throw new Error(`The change '${plain.op}' has no row in after.`);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
   };

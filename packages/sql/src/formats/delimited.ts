@@ -5,7 +5,7 @@ import type { SqlValue } from "../values/sql-value.ts";
 import { quoteCsvField, splitLine } from "./csv.ts";
 import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
 import { textReader, textWriter } from "./text-values.ts";
-import { utf8Text } from "./utf8-text.ts";
+import { checkEncodable, utf8Text } from "./utf8-text.ts";
 
 const namedDelimiters = new Map([
   ["TAB", "\t"],
@@ -21,7 +21,7 @@ export function delimitedFormat(
   const fields = columns.map((column) => fieldOf(column, options));
   return {
     decode(bytes, row, from) {
-      const values = splitLine(utf8Text(bytes), delimiter);
+      const values = splitLine(utf8Text(bytes, options.report), delimiter);
       if (values.length !== fields.length) {
         throw new Error(`The line has ${values.length} values, but there are ${fields.length} columns.`);
       }
@@ -34,6 +34,7 @@ export function delimitedFormat(
         if (value === null) return "";
         const text = write(value);
         if (text === "") report?.(`${columns[index]?.name} is empty, which is NULL in DELIMITED.`);
+        checkEncodable(text, columns[index]?.name ?? "", report);
         return quoteCsvField(text, delimiter, index === 0);
       });
       return values.join(delimiter);

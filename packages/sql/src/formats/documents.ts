@@ -9,6 +9,7 @@ import type { FormatColumn } from "./row-format.ts";
 import { typedCheck } from "./typed/typed-check.ts";
 import { type ColumnsReader, typedColumnsReader, typedReader } from "./typed/typed-readers.ts";
 import { fieldPath } from "./typed/unread-fields.ts";
+import { invalidUtf8Misfit } from "./utf8-text.ts";
 
 export interface DecodedDocument {
   /** Numbers of JSON have all their digits. */
@@ -16,6 +17,8 @@ export interface DecodedDocument {
   /** The same object for all records with the same schema; undefined without one. */
   readonly type: AnnotatedType | undefined;
   readonly isJson: boolean;
+  /** A text whose invalid UTF-8 has become U+FFFD. */
+  readonly replacedText?: string | undefined;
 }
 
 /** Compiles once for each type, and once for documents without one. */
@@ -63,7 +66,10 @@ export function documentReader(
       check(plain);
     };
   });
-  return ({ plain, type, isJson }, row, from) => (isJson ? ofJson : ofSchema)(type)(plain, row, from);
+  return ({ plain, type, isJson, replacedText }, row, from) => {
+    if (replacedText !== undefined) options.report?.(invalidUtf8Misfit(replacedText));
+    (isJson ? ofJson : ofSchema)(type)(plain, row, from);
+  };
 }
 
 function intoRow(read: (plain: unknown) => SqlValue): ColumnsReader {

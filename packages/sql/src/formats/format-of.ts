@@ -17,6 +17,9 @@ import { protobufNosrFormat } from "./typed/protobuf-nosr.ts";
 
 export type RecordPart = "key" | "value";
 
+export const skippedByNull =
+  "The only value column is NULL. The format writes that as a record without a value, which queries skip.";
+
 /** Throws an Error with the reason if the format does not support the columns. */
 export function formatOf(
   settings: FormatSettings,
@@ -34,7 +37,7 @@ export function formatOf(
     case "DELIMITED":
       return delimitedFormat(columns, settings.delimiter, options);
     case "KAFKA":
-      return kafkaFormat(columns);
+      return kafkaFormat(columns, options);
     case "NONE":
       return noneFormat(columns);
     case "PROTOBUF_NOSR":

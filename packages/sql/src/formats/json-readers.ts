@@ -2,12 +2,14 @@
  * Converts parsed JSON to column values. Texts convert to numbers and numbers to texts, as in ksqlDB. Any other type
  * mismatch throws an Error that names the column.
  */
+
 import { isExactNumber, isPlainObject, printJson, type Type } from "@samsa/values";
 import { parseDecimal, rescale } from "../values/decimals.ts";
 import { droppedField, textLosses } from "../values/insert-losses.ts";
 import { type SqlType, type StructField, typeText } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
+import { type RenameDetector, renameDetector } from "./renamed-fields.ts";
 import type { ReadOptions } from "./row-format.ts";
 import { textReader } from "./text-values.ts";
 import { fieldsOfColumns } from "./typed/aligned-types.ts";
@@ -83,13 +85,14 @@ const unread: SqlValue = [];
 const spellingsMax = 1_000;
 
 /**
- * Reads the fields of an object into a row. Names are case-insensitive. The first of several fields with the same name
- * wins. A field with the exact name of a column fills only that one.
+ * Reads the fields of an object into a row. Names are case-insensitive. A field with the exact name of a column
+ * fills that one, and no other. Otherwise the first of several fields with the same name wins.
  */
 export function fieldsReader(
   fields: readonly StructField[],
   columnPath: string,
   options: JsonOptions = {},
+  detectRenames: RenameDetector | undefined = renameDetector(fields, columnPath, options),
 ): ColumnsReader {
   const { guard = (read) => read, ...inner } = options;
   const types = typesOfFields(options.written, fields);
@@ -98,7 +101,6 @@ export function fieldsReader(
     return guard(valueReader(type, path, { ...inner, written: types[index] }), index);
   });
   const indexes = Map.groupBy(fields.keys(), (index) => fields[index]?.name.toUpperCase());
-  const hasSimilarNames = indexes.size < fields.length;
   const spellings = new Map<string, readonly number[]>();
   const indexesOf = (name: string): readonly number[] => {
     const similar = indexes.get(name.toUpperCase()) ?? [];
@@ -108,6 +110,7 @@ export function fieldsReader(
     return found;
   };
   const checkFields = fieldsChecker(fields, columnPath, options, (name) => spellings.get(name) ?? indexesOf(name));
+  let lastNames: readonly string[] = [];
   return (json, row, from) => {
     if (!isPlainObject(json))
       throw new Error(
@@ -115,14 +118,22 @@ export function fieldsReader(
       );
     const end = from + fields.length;
     for (let index = from; index < end; index++) row[index] = unread;
+    let sameNames = 0;
+    let count = 0;
     for (const name in json) {
+      if (name === lastNames[count++]) sameNames++;
       const matching = spellings.get(name) ?? indexesOf(name);
       if (matching.length === 0 && options.isInserted === true && json[name] !== null)
         options.report?.(droppedField(columnPath, name));
       for (const index of matching) {
-        const isOwn = hasSimilarNames && fields[index]?.name === name;
-        if (isOwn || row[from + index] === unread) row[from + index] = readers[index]?.(json[name]) ?? null;
+        const own = fields[index]?.name ?? name;
+        if (own === name || (row[from + index] === unread && !Object.hasOwn(json, own)))
+          row[from + index] = readers[index]?.(json[name]) ?? null;
       }
+    }
+    if (detectRenames !== undefined && (sameNames < count || count < lastNames.length)) {
+      lastNames = Object.keys(json);
+      detectRenames(lastNames);
     }
     checkFields?.(json, row, from);
     for (let index = from; index < end; index++) if (row[index] === unread) row[index] = null;
@@ -142,7 +153,9 @@ function fieldsChecker(
   const mayBeRenamed = Array.from(fields.entries()).filter(
     ([index, { name }]) =>
       !isIgnored(check, columnPath, name) &&
-      (written?.kind === "struct" ? types[index] === undefined : check.hasAllFields === true && columnPath === ""),
+      (written?.kind === "struct"
+        ? types[index] === undefined
+        : check.part === "key" || (check.hasAllFields === true && columnPath === "")),
   );
   if (!isPrimary && mayBeRenamed.length === 0) return undefined;
   return (json, row, from) => {

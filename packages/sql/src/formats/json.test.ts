@@ -20,7 +20,8 @@ test("the JSON format converts fields to the column types", () => {
   const cases: [columns: string, json: string, row: Row][] = [
     ["id INT, name STRING", '{"name":"x","other":[1],"id":5}', [5, "x"]],
     ["id INT, name STRING", "null", [null, null]],
-    ["id INT, name STRING", '{"Id":null,"ID":5}', [null, null]],
+    ["id INT, name STRING", '{"Id":null,"id":5}', [null, null]],
+    ["id INT, name STRING", '{"Id":null,"ID":5}', [5, null]],
     ["id INT, `id` INT", '{"iD":5}', [5, 5]],
     ["`__proto__` INT, constructor INT", '{"__proto__":5}', [5, null]],
     ["i INT, b BIGINT, d DOUBLE", '{"i":"-5","b":"9007199254740993","d":"1e3"}', [-5, 9007199254740993n, 1000]],

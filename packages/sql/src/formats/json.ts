@@ -1,9 +1,11 @@
 /** JSON: an object with a field for each column, or the bare value of a single column. */
+
 import { type SqlType, typeText } from "../values/sql-type.ts";
 import { readJson } from "./json-digits.ts";
 import { fieldsReader, needsWriterType, valueReader } from "./json-readers.ts";
 import { fieldsWriter, valueWriter } from "./json-writers.ts";
 import { plainReader } from "./plain-json.ts";
+import { renameDetector } from "./renamed-fields.ts";
 import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
 import { schemaMisfits } from "./typed/unread-fields.ts";
 import { utf8Text } from "./utf8-text.ts";
@@ -15,28 +17,29 @@ export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean,
   const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
   const isTyped = needsWriterType(given.written, whole);
   const isChecked = needsCheck(given, whole);
-  const options = isTyped || isChecked ? given : { report: given.report };
+  const options = isTyped || isChecked || given.written?.kind !== "struct" ? given : { report: given.report };
   const hasDecimals = columns.some(({ type }) => typeText(type).includes("DECIMAL("));
   // A double does not show that it has lost decimal places.
   const needsDigits = (text: string) => isTyped || (hasDecimals && /[\d.]{16}/.test(text));
   if (single !== undefined) return bareValue(single, needsDigits, options);
-  const readPlain = isTyped || isChecked ? undefined : plainReader(columns);
-  const read = fieldsReader(columns, "", options);
+  const detectRenames = renameDetector(columns, "", options);
+  const readPlain = isTyped || isChecked ? undefined : plainReader(columns, detectRenames);
+  const read = fieldsReader(columns, "", options, detectRenames);
   const write = fieldsWriter(columns);
   return {
     decode(bytes, row, from) {
       if (readPlain?.(bytes, row, from) === true) return;
-      const text = utf8Text(bytes);
+      const text = utf8Text(bytes, options.report);
       readJson(text, needsDigits(text), (json) => read(json ?? {}, row, from));
     },
     encode: write,
   };
 }
 
-/** Without a schema that suggests a renamed field, a missing one is only optional. */
+/** Whether each object is compared with the columns: a key always is, a value if its schema suggests a renamed field. */
 function needsCheck({ check, written }: ReadOptions, type: SqlType): boolean {
   if (check === undefined) return false;
-  return check.part === "primaryKey" || (written !== undefined && !schemaMisfits(check, written, type, "").next().done);
+  return check.part !== "value" || (written !== undefined && !schemaMisfits(check, written, type, "").next().done);
 }
 
 function bareValue(
@@ -48,7 +51,7 @@ function bareValue(
   const write = valueWriter(type);
   return {
     decode(bytes, row, from) {
-      const text = utf8Text(bytes);
+      const text = utf8Text(bytes, options.report);
       readJson(text, needsDigits(text), (json) => {
         row[from] = read(json);
       });

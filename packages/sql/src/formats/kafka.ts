@@ -1,13 +1,15 @@
 /** KAFKA: a single column, in the bytes of Kafka's own serializers. */
+
 import { integerOf } from "@samsa/values";
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import type { FormatColumn, RowFormat } from "./row-format.ts";
+import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
+import { checkEncodable, decodeUtf8 } from "./utf8-text.ts";
 
 interface Serializer {
   /** Length in bytes; undefined if it varies. */
   readonly size?: number;
-  read(bytes: Buffer): SqlValue;
+  read(bytes: Buffer, report: ReadOptions["report"]): SqlValue;
   write(value: never): string | Uint8Array;
 }
 
@@ -39,11 +41,11 @@ const serializers: Partial<Record<SqlType["kind"], Serializer>> = {
       return bytes;
     },
   },
-  VARCHAR: { read: (bytes) => bytes.toString("utf8"), write: (value: string) => value },
+  VARCHAR: { read: decodeUtf8, write: (value: string) => value },
   BYTES: { read: (bytes) => bytes, write: (value: Uint8Array) => value },
 };
 
-export function kafkaFormat(columns: readonly FormatColumn[]): RowFormat {
+export function kafkaFormat(columns: readonly FormatColumn[], options: ReadOptions = {}): RowFormat {
   const [column, ...more] = columns;
   if (column === undefined || more.length > 0) {
     throw new Error(`The format KAFKA supports only a single column, not ${columns.length}.`);
@@ -59,10 +61,11 @@ export function kafkaFormat(columns: readonly FormatColumn[]): RowFormat {
       if (size !== undefined && bytes.length !== size) {
         throw new Error(`\`${name}\` is ${type.kind} with ${size} bytes, but the record has ${bytes.length} bytes.`);
       }
-      row[from] = read(bytes);
+      row[from] = read(bytes, options.report);
     },
-    encode(row, from) {
+    encode(row, from, report) {
       const value = row[from] ?? null;
+      if (typeof value === "string") checkEncodable(value, name, report);
       return value === null ? null : write(value as never);
     },
   };

@@ -2,8 +2,10 @@
  * Fast path for common JSON rows, in less than half the time of `JSON.parse`: objects of short numbers, texts, true,
  * false and null, straight from their bytes. All other JSON, and all errors, are left to json-readers.ts.
  */
+
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
+import type { RenameDetector } from "./renamed-fields.ts";
 import type { FormatColumn } from "./row-format.ts";
 
 /** Returns false if the row needs the general path; the contents of `row` are undefined then. */
@@ -12,6 +14,7 @@ export type PlainReader = (bytes: Buffer, row: SqlValue[], from: number) => bool
 /** A field name at this position of the last row, including its closing quote. */
 interface KnownField {
   readonly name: Buffer;
+  readonly text: string;
   /** Undefined if no column has that name. */
   readonly index: number | undefined;
 }
@@ -22,18 +25,21 @@ const fieldsMax = 1_000;
 const otherKinds: readonly SqlType["kind"][] = ["ARRAY", "MAP", "STRUCT", "BYTES"];
 
 /** Returns undefined if the fast path does not support the columns. */
-export function plainReader(columns: readonly FormatColumn[]): PlainReader | undefined {
+export function plainReader(columns: readonly FormatColumn[], detectRenames?: RenameDetector): PlainReader | undefined {
   const indexes = new Map(columns.map(({ name }, index) => [name.toUpperCase(), index]));
   const types = columns.map(({ type }) => type);
   if (indexes.size < columns.length || types.some(({ kind }) => otherKinds.includes(kind))) return undefined;
   const lastFields: KnownField[] = [];
+  /** The number of fields of the last row; 0 if `lastFields` has changed since. */
+  let lastCount = 0;
   const fieldAt = (position: number): KnownField | undefined => {
     const last = lastFields[position];
     if (last !== undefined && skipBytes(last.name)) return last;
     const name = readName();
     if (name === undefined || position >= fieldsMax) return undefined;
-    const index = indexes.get(name.toString("utf8", 0, name.length - 1).toUpperCase());
-    const field = { name: Buffer.from(name), index };
+    const text = name.toString("utf8", 0, name.length - 1);
+    const field = { name: Buffer.from(name), text, index: indexes.get(text.toUpperCase()) };
+    lastCount = 0;
     lastFields[position] = field;
     return field;
   };
@@ -42,7 +48,8 @@ export function plainReader(columns: readonly FormatColumn[]): PlainReader | und
     if (!skip(openBrace)) return false;
     const end = from + types.length;
     for (let index = from; index < end; index++) row[index] = unread;
-    for (let position = 0; position === 0 || skip(comma); position++) {
+    let position = 0;
+    for (; position === 0 || skip(comma); position++) {
       const field = skip(quote) ? fieldAt(position) : undefined;
       if (field === undefined || !skip(colon)) return false;
       const { index } = field;
@@ -54,7 +61,10 @@ export function plainReader(columns: readonly FormatColumn[]): PlainReader | und
       row[from + index] = value;
     }
     for (let index = from; index < end; index++) if (row[index] === unread) row[index] = null;
-    return skip(closeBrace) && isAtEnd();
+    if (!skip(closeBrace) || !isAtEnd()) return false;
+    if (position !== lastCount) detectRenames?.(lastFields.slice(0, position).map(({ text }) => text));
+    lastCount = position;
+    return true;
   };
 }
 
@@ -152,7 +162,12 @@ function readText(type: SqlType | undefined): string | null | undefined {
   at = end + 1;
   if (type === undefined) return null;
   if (type.kind !== "VARCHAR") return undefined;
-  if (bits > 127 || end - start > copiedLengthMax) return source.toString(bits > 127 ? "utf8" : "latin1", start, end);
+  if (bits > 127) {
+    const decoded = source.toString("utf8", start, end);
+    // The general path reports invalid UTF-8.
+    return decoded.includes("\ufffd") ? undefined : decoded;
+  }
+  if (end - start > copiedLengthMax) return source.toString("latin1", start, end);
   let text = "";
   for (let position = start; position < end; position++) text += String.fromCharCode(source[position] ?? 0);
   return text;

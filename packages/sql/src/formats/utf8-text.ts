@@ -1,7 +1,27 @@
-/** Decodes the text of a key or value. A byte-order mark, which some Windows programs write, is removed. */
-export function utf8Text(bytes: Buffer): string {
-  const text = bytes.toString("utf8");
+/** The text of a key or value, which is UTF-8. What has no equivalent becomes U+FFFD, as in ksqlDB, and is reported. */
+import { isUtf8 } from "@samsa/values";
+import type { ReadOptions } from "./row-format.ts";
+
+/** A byte-order mark, which some Windows programs write, is removed. */
+export function utf8Text(bytes: Buffer, report: ReadOptions["report"]): string {
+  const text = decodeUtf8(bytes, report);
   return text.charCodeAt(0) === byteOrderMark ? text.slice(1) : text;
 }
 
 const byteOrderMark = 0xfeff;
+
+export function decodeUtf8(bytes: Buffer, report: ReadOptions["report"]): string {
+  const text = bytes.toString("utf8");
+  if (text.includes("\ufffd") && !isUtf8(bytes)) report?.(invalidUtf8Misfit(text));
+  return text;
+}
+
+export function invalidUtf8Misfit(text: string): string {
+  const at = text.indexOf("\ufffd");
+  return `Bytes that are not valid UTF-8 have become U+FFFD in '${text.slice(Math.max(at - 30, 0), at + 20)}'.`;
+}
+
+/** SUBSTRING, or an escape in JSON, can leave half of a surrogate pair. */
+export function checkEncodable(text: string, column: string, report: ReadOptions["report"]): void {
+  if (!text.isWellFormed()) report?.(`${column} has half of a surrogate pair, which is written as U+FFFD.`);
+}

@@ -1,6 +1,6 @@
 /** Functions of numbers: signs, rounding, powers, trigonometry, distances. */
 import type { World } from "@samsa/env";
-import { type BigintValue, bigintOperators } from "../values/bigints.ts";
+import { type BigintValue, bigintOperators, fittedInt } from "../values/bigints.ts";
 import { truncateDouble } from "../values/casts.ts";
 import { compareValues } from "../values/comparing.ts";
 import { decimalOfDouble, doubleOfDecimal, type Rounding, rescale } from "../values/decimals.ts";
@@ -62,7 +62,7 @@ function logarithm(base: number, value: number): number {
 const sameAsFirst: ResultType = ([first]) => first ?? double;
 
 const absolutes: readonly SqlFunction[] = [
-  scalar("ABS", ["INT"], "INT", (value: number) => Math.abs(value) | 0, {
+  scalar("ABS", ["INT"], "INT", (value: number) => fittedInt(Math.abs(value)), {
     description: "The absolute value.",
   }),
   scalar("ABS", ["BIGINT"], "BIGINT", (value: BigintValue) => (value < 0 ? bigintOperators["-"](0, value) : value)),

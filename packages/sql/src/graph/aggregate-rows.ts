@@ -6,7 +6,7 @@ import type { KeyWindow } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { Flow, Key, KeyShape, StreamFlow, TableFlow } from "./flow.ts";
 import { evaluateOrLog, type GraphContext, type ProcessingLog } from "./graph-context.ts";
-import { type GroupAggregator, groupAggregatorOf } from "./group-totals.ts";
+import { type GroupAggregator, groupAggregatorOf, nullInGroupKey } from "./group-totals.ts";
 import { keyReader, keyWriter } from "./key-writer.ts";
 import { keyWithoutWindow } from "./row-reader.ts";
 
@@ -43,7 +43,7 @@ function grouping(
     keyOf(row) {
       const values = groupBy.map((each) => evaluateOrLog(each, row, log));
       if (!values.includes(null)) return write(values);
-      log({ doing, reason: "the row has NULL there" });
+      log({ doing, reason: nullInGroupKey });
       return null;
     },
     valuesOf: (row) => parameters.map((each) => evaluateOrLog(each, row, log)),
@@ -60,7 +60,13 @@ function ofStream(
   { log, nameOf }: GraphContext,
 ): StoredTotals {
   const { keyOf, valuesOf } = grouping(step, key, log);
-  const rows = stream.filter((row) => row !== null);
+  const doing = `grouping by ${step.groupBy.map(({ text }) => text).join(", ")}`;
+  const rows = stream.filter((row, ownKey) => {
+    // Records of a stream may have no key, although the type does not say so.
+    if (row === null || ownKey !== null || !step.isKey) return row !== null;
+    log({ doing, reason: nullInGroupKey });
+    return false;
+  });
   const keyType = bytes as ValueType<Uint8Array>;
   const keyed = step.isKey
     ? (rows.mapValues(valuesOf, { value: rowBytes }) as unknown as ReturnType<typeof withNewKey>)

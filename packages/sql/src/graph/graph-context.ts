@@ -1,9 +1,11 @@
 /** What the steps of a graph share. */
+
 import { messageOf } from "@samsa/env";
 import type { Builder } from "@samsa/streams";
 import { nullOperand } from "../expressions/compiled.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
+import { takeMisfits } from "../values/misfits.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
 export interface GraphContext {
@@ -42,14 +44,22 @@ export function processorNamer(): GraphContext["nameOf"] {
   };
 }
 
-/** Evaluates an expression; returns null and logs the problem if it fails. */
+/** Evaluates an expression, and logs its misfits. Returns null and logs the problem if it fails. */
 export function evaluateOrLog({ evaluate, lossesOf, text }: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
+  let value: SqlValue = null;
+  takeMisfits();
   try {
     if (lossesOf !== undefined) for (const reason of lossesOf(row)) log({ doing: `evaluating ${text}`, reason });
-    return evaluate(row);
+    value = evaluate(row);
   } catch (error) {
-    if (error === nullOperand) return null;
-    log({ doing: `evaluating ${text}`, reason: messageOf(error) });
-    return null;
+    if (error !== nullOperand) log({ doing: `evaluating ${text}`, reason: messageOf(error) });
   }
+  logMisfits(text, log);
+  return value;
+}
+
+/** Logs the misfits since the last `takeMisfits`, as those of the expression `text`. */
+export function logMisfits(text: string, log: ProcessingLog): void {
+  const misfits = takeMisfits();
+  if (misfits.length > 0) for (const reason of misfits) log({ doing: `evaluating ${text}`, reason });
 }

@@ -1,8 +1,12 @@
 /** Runs all aggregate functions of a query on the rows of a group. */
+
 import { messageOf } from "@samsa/env";
 import type { AggregateCall } from "../plan/steps.ts";
+import { takeMisfits } from "../values/misfits.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { ProcessingLog } from "./graph-context.ts";
+import { logMisfits, type ProcessingLog } from "./graph-context.ts";
+
+export const nullInGroupKey = "the row has NULL there";
 
 /** The state of a group is a row with the state of each call. */
 export interface GroupAggregator {
@@ -23,8 +27,11 @@ export function groupAggregatorOf(calls: readonly AggregateCall[], log: Processi
         const own = values.slice(from, from + length);
         from += length;
         const state = states[index] ?? null;
+        takeMisfits();
         try {
-          return aggregator[what]?.(state, ...own) ?? null;
+          const changed = aggregator[what]?.(state, ...own) ?? null;
+          logMisfits(text, log);
+          return changed;
         } catch (error) {
           log({ doing: `evaluating ${text}`, reason: messageOf(error) });
           return state;
@@ -36,7 +43,12 @@ export function groupAggregatorOf(calls: readonly AggregateCall[], log: Processi
     add: changing("add"),
     subtract: changing("subtract"),
     merge: (one, other) =>
-      calls.map(({ aggregator }, index) => aggregator.merge(one[index] ?? null, other[index] ?? null)),
+      calls.map(({ aggregator, text }, index) => {
+        takeMisfits();
+        const merged = aggregator.merge(one[index] ?? null, other[index] ?? null);
+        logMisfits(text, log);
+        return merged;
+      }),
     results: (states) =>
       calls.map(({ aggregator, text }, index) => {
         try {

@@ -1,11 +1,13 @@
 /** Stateless steps, which work on one row at a time. */
+
 import { messageOf } from "@samsa/env";
 import { bytes, type ValueType } from "@samsa/streams";
 import { rowBytes } from "../formats/row-bytes.ts";
 import type { Explode, Filter, KeyPart, PlannedExpression, Project, Rekey } from "../plan/steps.ts";
+import { takeMisfits } from "../values/misfits.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { type Flow, type Key, type KeyShape, type StoredRows, type StreamFlow, tombstoneRow } from "./flow.ts";
-import { evaluateOrLog, type GraphContext, type ProcessingLog } from "./graph-context.ts";
+import { evaluateOrLog, type GraphContext, logMisfits, type ProcessingLog } from "./graph-context.ts";
 import { keyWriter } from "./key-writer.ts";
 
 export function filterRows({ condition }: Filter, flow: Flow, { log }: GraphContext): Flow {
@@ -52,11 +54,14 @@ export function explodeRows(step: Explode, flow: StreamFlow, { log }: GraphConte
 /** Returns as many rows as the longest array has items; shorter arrays are padded with null. */
 export function explodedRows({ calls }: Explode, row: Row, log: ProcessingLog): Row[] {
   const lists = calls.map((call): readonly SqlValue[] => {
+    takeMisfits();
     try {
       return call.call(...(call.arguments.map(({ evaluate }) => evaluate(row)) as never[]));
     } catch (error) {
       log({ doing: `evaluating ${call.text}`, reason: messageOf(error) });
       return [];
+    } finally {
+      logMisfits(call.text, log);
     }
   });
   const length = Math.max(...lists.map((items) => items.length));

@@ -2,19 +2,23 @@
  * Turns the records of a source into rows and deletions, for all kinds of queries. Whatever cannot be read is reported
  * in the processing log.
  */
+
 import { messageOf } from "@samsa/env";
 import type { FormatColumn } from "../formats/row-format.ts";
 import type { Read } from "../plan/steps.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
+import { takeMisfits } from "../values/misfits.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { Key } from "./flow.ts";
-import type { ProcessingLog } from "./graph-context.ts";
+import { logMisfits, type ProcessingLog } from "./graph-context.ts";
 import { keyWriter } from "./key-writer.ts";
 import { type RecordHeader, type RecordPosition, type RowReader, rowReader } from "./row-reader.ts";
 import { hasIrreproducibleKeys, keyShapeOf } from "./source-keys.ts";
 
 /** The transform `unwrap` marks a truncate record with this header. */
 const truncateHeader = "__samsa.truncate";
+
+export const keylessRow = "The record has no key, so it is not a row of the table.";
 
 export interface SourceRecord {
   readonly key: Key | null;
@@ -51,6 +55,8 @@ export class SourceChanges {
   readonly #time: Read["time"];
   readonly #log: ProcessingLog;
   readonly #reader: RowReader;
+  /** Times are read ahead of the rows. With one reader, misfits that are reported only once would be lost. */
+  readonly #timeReader: RowReader;
   readonly #columns: readonly FormatColumn[];
   readonly #keyCount: number;
   /** Undefined if records keep their keys. */
@@ -61,6 +67,7 @@ export class SourceChanges {
     this.#time = time;
     this.#log = log;
     this.#reader = rowReader(source);
+    this.#timeReader = time === undefined ? this.#reader : rowReader(source);
     this.#columns = columnsOf(source, "value");
     this.#keyCount = columnsOf(source, "key").length;
     if (hasIrreproducibleKeys(source))
@@ -72,11 +79,13 @@ export class SourceChanges {
     if (this.#time === undefined || value === null) return timestamp;
     const doing = `reading the time of a record of ${this.#source.topic}`;
     try {
-      const row = this.#reader.read(key, value, headers);
-      const { operation } = this.#reader.notes;
+      const row = this.#timeReader.read(key, value, headers);
+      const { operation } = this.#timeReader.notes;
       // These changes usually have no columns but the key.
       if (operation === "d" || operation === "t") return timestamp;
+      takeMisfits();
       const timeMs = Number(this.#time.evaluate(row));
+      logMisfits(this.#time.text, this.#log);
       if (timeMs < 0) this.#log({ doing, reason: `${this.#time.text} is NULL or before 1970` });
       return timeMs;
     } catch (error) {
@@ -101,8 +110,11 @@ export class SourceChanges {
       this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
       if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
       this.#reportMisfits();
-      return { key: this.#keyOf(key, row), row: value === null ? null : row };
+      const ownKey = this.#keyOf(key, row);
+      if (ownKey === null && value !== null && this.#source.kind === "TABLE") this.#report(keylessRow);
+      return { key: ownKey, row: value === null ? null : row };
     } catch (error) {
+      this.#reportMisfits();
       this.#report(messageOf(error));
       return undefined;
     }

@@ -39,7 +39,7 @@ export function sourceKeys(source: Source, log: ProcessingLog): ValueType<Key> {
     { format, columns },
     {
       report: (misfit) => void misfits.add(misfit),
-      check: source.kind === "TABLE" ? { part: "primaryKey" } : undefined,
+      check: { part: source.kind === "TABLE" ? "primaryKey" : "key" },
     },
   );
   return keyBytes(window, {

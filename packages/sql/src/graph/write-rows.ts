@@ -1,13 +1,15 @@
 /** Writes the result of a query to its topic. */
+
 import { messageOf } from "@samsa/env";
 import { bytes } from "@samsa/streams";
-import { formatOf } from "../formats/format-of.ts";
+import { formatOf, skippedByNull } from "../formats/format-of.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
 import type { Source } from "../sources/source.ts";
 import { columnsOf } from "../sources/source.ts";
+import { takeMisfits } from "../values/misfits.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { Flow, Key, KeyShape } from "./flow.ts";
-import type { GraphContext } from "./graph-context.ts";
+import { type GraphContext, logMisfits } from "./graph-context.ts";
 import { keyReader, keyTranslation } from "./key-writer.ts";
 import { keyBytes, keyWithoutWindow, type RecordHeader } from "./row-reader.ts";
 
@@ -27,21 +29,27 @@ export function writeRows(target: Source, flow: Flow, { time, header }: WriteOpt
   const shape: KeyShape = { format: target.keyFormat, columns: keys };
   const report = (reason: string): void => log({ doing: `writing a row to ${target.topic}`, reason });
   const translate = keys.length === 0 ? () => null : keyTranslation(flow.key, shape, report);
-  const values = formatOf(target.valueFormat, columnsOf(target, "value"), "value");
+  const columns = columnsOf(target, "value");
+  const values = formatOf(target.valueFormat, columns, "value");
   const valueBytes = (row: Row): Uint8Array | null => {
     if (row === null) return null;
     const written = values.encode(row, 0, report);
-    if (written === null && target.kind === "TABLE") report(deletedByNull);
+    if (written === null && (target.kind === "TABLE" || columns.length > 0))
+      report(target.kind === "TABLE" ? deletedByNull : skippedByNull);
     return typeof written === "string" ? Buffer.from(written) : written;
   };
   const read = time === undefined || keys.length === 0 ? () => [] : keyReader(flow.key);
-  const timeOf = ({ evaluate }: PlannedExpression, row: Row, key: Key | null): number =>
-    Number(evaluate(key === null ? row : [...row, ...read(keyWithoutWindow(key))]));
+  const timeOf = ({ evaluate, text }: PlannedExpression, row: Row, key: Key | null): number => {
+    takeMisfits();
+    const timeMs = Number(evaluate(key === null ? row : [...row, ...read(keyWithoutWindow(key))]));
+    logMisfits(text, log);
+    if (timeMs < 0) report(`${text} is NULL or before 1970, so the row is skipped.`);
+    return timeMs;
+  };
   const written = stream.process<Key | null, Uint8Array | null>(() => ({
     process({ key, value, timestamp, headers: given }, { forward }) {
       try {
         const timeMs = time === undefined || value === null ? timestamp : timeOf(time, value, key);
-        // A negative time means that the row is skipped.
         if (timeMs < 0) return;
         // Records of a stream may have no key, although the type does not say so.
         const newKey = key === null || translate === undefined ? key : translate(key);

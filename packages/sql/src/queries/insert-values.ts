@@ -4,7 +4,7 @@ import { messageOf } from "@samsa/env";
 import { bytesOfText } from "@samsa/values";
 import { coerce } from "../expressions/coerce.ts";
 import { compile } from "../expressions/compile.ts";
-import { formatOf } from "../formats/format-of.ts";
+import { formatOf, skippedByNull } from "../formats/format-of.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
@@ -15,6 +15,7 @@ import { scopeOf } from "../plan/stage.ts";
 import { Refusal } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
 import { insertLosses } from "../values/insert-losses.ts";
+import { takeMisfits } from "../values/misfits.ts";
 import { bigint } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 
@@ -74,10 +75,13 @@ export function evaluateForColumn(
   }
   const given = compile(expression, scopeOf({ kind: "STREAM", columns: [], keys: [] }), context);
   const value = coerce(given, type, expression);
+  takeMisfits();
   try {
     if (given.type !== null)
       for (const loss of insertLosses(given.evaluate([]), given.type, type, name)) losses?.add(loss);
-    return value.evaluate([]);
+    const result = value.evaluate([]);
+    for (const misfit of takeMisfits()) losses?.add(`${name}: ${misfit}`);
+    return result;
   } catch (error) {
     const reason = messageOf(error);
     throw new Refusal(expression, `${printExpression(expression)} cannot be evaluated: ${reason}`);
@@ -111,6 +115,7 @@ export function recordOfValues(given: ReadonlyMap<string, SqlValue>, source: Sou
       node,
       `INSERT cannot delete rows, but ${source.valueFormat.name} encodes a single NULL column as a tombstone.`,
     );
+  if (value === null && values.length > 0) report(skippedByNull);
   return {
     key: keys.length === 0 ? null : bytesOf(formatOf(source.keyFormat, keys, "key").encode(keyValues, 0, report)),
     value,

@@ -1,12 +1,12 @@
 /** A service for tests with all functions, whose queries read from the beginning. */
 import { createSimulation } from "@samsa/env/simulated";
-import { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { builtInFunctions } from "../functions/built-in.ts";
+import { createFunctionRegistry } from "../expressions/calls/registry.ts";
+import type { SqlFunction } from "../functions/sql-function.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import { TestService } from "./test-service.ts";
 
-export function openTestService(): TestService {
-  const service = new TestService(new FunctionRegistry(builtInFunctions(createSimulation({ seed: 1 }).world("sql"))));
+export function openTestService(functions: readonly SqlFunction[] = []): TestService {
+  const service = new TestService(createFunctionRegistry(createSimulation({ seed: 1 }).world("sql"), functions));
   service.set("auto.offset.reset", "earliest");
   return service;
 }

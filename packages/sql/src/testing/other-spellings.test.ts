@@ -161,8 +161,10 @@ test("queries give the same results however other producers serialize the input 
         runText(others, insertOf(name, drawn, row, number, others));
       else write(others, spellings);
     }
-    // Only the other producers add fields to keys.
-    const problems = others.problems.filter(({ reason }) => !reason.startsWith("The key also has somethingElse,"));
+    // Only the other producers add fields, and omit those that are null, which looks like a rename.
+    const problems = others.problems.filter(
+      ({ reason }) => !/(?:key also has|no column reads) somethingElse/.test(reason),
+    );
     assert.deepEqual(problems, ours.problems, context);
     assert.deepEqual(resultsOf(others), resultsOf(ours), context);
     const key = drawn.keys.map((_, index) => `k${index}`).join();

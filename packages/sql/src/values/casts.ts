@@ -1,8 +1,10 @@
 /** CAST between all supported pairs of types. Values are never NULL here. */
 
 import { type Decimal, integerOf } from "@samsa/values";
-import { type BigintValue, intOfBigint, wrappedBigint } from "./bigints.ts";
+import { type BigintValue, fittedBigint, fittedInt } from "./bigints.ts";
 import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescale, toDecimalType } from "./decimals.ts";
+import { mapOfEntries } from "./maps.ts";
+import { overflowed, reportMisfit } from "./misfits.ts";
 import type { SqlType, StructSqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { parseDate, parseTime, parseTimestamp } from "./time-text.ts";
@@ -31,7 +33,7 @@ export function castOf(
     if (castKey === undefined || castValue === undefined) return undefined;
     return unlessUnchanged([castKey, castValue], (value) => {
       const entries = [...(value as ReadonlyMap<SqlValue, SqlValue>)];
-      return new Map(entries.map(([key, item]) => [orNull(castKey, key), orNull(castValue, item)]));
+      return mapOfEntries(entries.map(([key, item]) => [orNull(castKey, key), orNull(castValue, item)]));
     });
   }
   if (from.kind === "STRUCT" && to.kind === "STRUCT") return castOfStruct(from, to, castPlain);
@@ -84,7 +86,7 @@ export function castOfPlain(from: SqlType, to: SqlType): Conversion | undefined 
 function castOfText(to: SqlType): Conversion | undefined {
   switch (to.kind) {
     case "BOOLEAN":
-      return (value) => (value as string).toLowerCase() === "true";
+      return (value) => booleanOfText(value as string);
     case "DATE":
       return (value) => parseDate(value as string);
     case "TIME":
@@ -102,6 +104,13 @@ function castOfText(to: SqlType): Conversion | undefined {
     default:
       return undefined;
   }
+}
+
+/** Any text but `true` is false, as in ksqlDB. */
+function booleanOfText(text: string): boolean {
+  const word = text.toLowerCase();
+  if (word !== "true" && word !== "false") reportMisfit(`'${text}' is neither true nor false, so it is false.`);
+  return word === "true";
 }
 
 function decimalOfText(text: string): Decimal {
@@ -136,8 +145,8 @@ function castOfNumber(from: SqlType, to: SqlType): Conversion | undefined {
       return to.kind === "DECIMAL" ? (value) => toDecimalType(decimalOfDouble(value as number), to) : undefined;
     case "DECIMAL": {
       const { scale } = from;
-      if (to.kind === "INT") return (value) => Number(BigInt.asIntN(32, rescale(value as bigint, scale, 0, "down")));
-      if (to.kind === "BIGINT") return (value) => wrappedBigint(rescale(value as bigint, scale, 0, "down"));
+      if (to.kind === "INT") return (value) => fittedInt(integerOf(rescale(value as bigint, scale, 0, "down")));
+      if (to.kind === "BIGINT") return (value) => fittedBigint(rescale(value as bigint, scale, 0, "down"));
       if (to.kind === "DOUBLE") return (value) => doubleOfDecimal(value as bigint, scale);
       if (to.kind !== "DECIMAL") return undefined;
       const isWider = to.scale === scale && to.precision >= from.precision;
@@ -151,7 +160,7 @@ function castOfNumber(from: SqlType, to: SqlType): Conversion | undefined {
 function castOfWhole(from: "INT" | "BIGINT", to: SqlType): Conversion | undefined {
   switch (to.kind) {
     case "INT":
-      return (value) => intOfBigint(value as BigintValue);
+      return (value) => fittedInt(value as BigintValue);
     case "BIGINT":
       return identityConversion;
     case "DOUBLE":
@@ -163,10 +172,12 @@ function castOfWhole(from: "INT" | "BIGINT", to: SqlType): Conversion | undefine
   }
 }
 
-/** Like Java's cast: drops the fraction, clamps to the range, and returns 0 for NaN. */
+/** Like Java's cast: drops the fraction, clamps to the range, and returns 0 for NaN. The last two are reported. */
 export function truncateDouble(value: number, bits: 32 | 64): BigintValue {
-  if (Number.isNaN(value)) return 0;
+  const type = bits === 32 ? "INT" : "BIGINT";
+  if (Number.isNaN(value)) return overflowed(value, type, 0);
   const limit = 2 ** (bits - 1);
-  if (value >= limit) return integerOf(2n ** BigInt(bits - 1) - 1n);
-  return integerOf(BigInt(Math.trunc(Math.max(value, -limit))));
+  if (value >= limit) return overflowed(value, type, integerOf(2n ** BigInt(bits - 1) - 1n));
+  if (Math.trunc(value) < -limit) return overflowed(value, type, integerOf(BigInt(-limit)));
+  return integerOf(BigInt(Math.trunc(value)));
 }

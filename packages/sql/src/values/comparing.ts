@@ -2,7 +2,7 @@
 import type { Row, SqlValue } from "./sql-value.ts";
 
 export function isSameValue(one: SqlValue, other: SqlValue): boolean {
-  if (one === other) return true;
+  if (one === other || Object.is(one, other)) return true;
   if (one === null || other === null || typeof one !== "object" || typeof other !== "object") return false;
   if (ArrayBuffer.isView(one)) return ArrayBuffer.isView(other) && Buffer.compare(one, other) === 0;
   if (one instanceof Map) return other instanceof Map && isSameMap(one, other);
@@ -15,15 +15,36 @@ function isSameList(one: Row, other: Row): boolean {
 
 function isSameMap(one: ReadonlyMap<SqlValue, SqlValue>, other: ReadonlyMap<SqlValue, SqlValue>): boolean {
   if (one.size !== other.size) return false;
-  return [...one].every(([key, value]) => other.has(key) && isSameValue(value, other.get(key) ?? null));
+  return [...one].every(([key, value]) =>
+    typeof key === "object"
+      ? [...other].some((entry) => isSameList(entry, [key, value]))
+      : other.has(key) && isSameValue(value, other.get(key) ?? null),
+  );
 }
 
 /**
  * Returns a negative number if `one` is smaller. Texts are compared by UTF-16 code units, as in Java, and bytes as
- * unsigned.
+ * unsigned. NaN is the greatest DOUBLE, as in Java.
  */
 export function compareValues(one: SqlValue, other: SqlValue): number {
   if (ArrayBuffer.isView(one) && ArrayBuffer.isView(other)) return Buffer.compare(one, other);
   if (one === other) return 0;
+  if (typeof one === "object")
+    return compareLists([...(one as Iterable<SqlValue>)], [...(other as Iterable<SqlValue>)]);
+  if (Number.isNaN(other)) return Number.isNaN(one) ? 0 : -1;
   return (one as number) < (other as number) ? -1 : 1;
+}
+
+/** The first item, field or entry that differs decides. NULL is the greatest. */
+function compareLists(one: Row, other: Row): number {
+  for (const [index, item] of one.entries()) {
+    const otherItem = other[index];
+    if (otherItem === undefined) break;
+    const order =
+      item === null || otherItem === null
+        ? Number(item === null) - Number(otherItem === null)
+        : compareValues(item, otherItem);
+    if (order !== 0) return order;
+  }
+  return one.length - other.length;
 }

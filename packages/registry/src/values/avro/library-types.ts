@@ -2,7 +2,7 @@
  * The types of `avsc` that read and write the bytes of a schema. They know no defaults, aliases or other schemas, because
  * the library refuses some that are valid. Its longs, arrays, maps and records are corrected here.
  */
-import { setField } from "@samsa/values";
+import { isUtf8, setField } from "@samsa/values";
 import avsc from "avsc";
 import { type AvroType, fullName, isNamed, type NamedType } from "../../schemas/avro/avro-type.ts";
 import { branchName, isWrapped } from "../../schemas/avro/plain-values.ts";
@@ -44,6 +44,7 @@ export function libraryType(root: AvroType): LibraryType {
       if (isWrapped(type)) wrapped.add(branches);
       return branches;
     }
+    if (type.kind === "string") return checkedString;
     if (!isNamed(type)) return type.kind === "long" ? exactLong : type.kind;
     // The dot keeps the enclosing namespace from a name without one.
     const name = `.${nameOf(fullName(type))}`;
@@ -66,6 +67,7 @@ export function libraryType(root: AvroType): LibraryType {
     isRenamed,
     write: (value, bytes, start) => type.encode(value, bytes, start),
     read(bytes, start) {
+      replacedText = undefined;
       stepsLeft = freeSteps + stepsPerByte * bytes.length;
       const { value, offset } = type.decode(bytes, start);
       if (offset < 0) throw new Error("the Avro data is truncated");
@@ -77,6 +79,7 @@ export function libraryType(root: AvroType): LibraryType {
 
 /** The library's cursor. It reads beyond the end of its buffer without an error. */
 interface Tap {
+  readonly buf: Buffer;
   pos: number;
   readLong(): number;
   skipLong(): void;
@@ -114,6 +117,25 @@ function blockLength(tap: Tap): number {
   return Math.abs(count);
 }
 
+let replacedText: string | undefined;
+
+/** A string of the last decoded value whose invalid UTF-8 has become U+FFFD, as in Java; undefined if it has none. */
+export const lastReplacedAvroText = (): string | undefined => replacedText;
+
+function readString(tap: Tap): string {
+  const start = tap.pos;
+  const text = tap.readString();
+  if (!tap.isValid() || !text.includes("\ufffd")) return text;
+  const end = tap.pos;
+  tap.pos = start;
+  tap.skipLong();
+  if (!isUtf8(tap.buf.subarray(tap.pos, end))) replacedText = text;
+  tap.pos = end;
+  return text;
+}
+
+const checkedString: unknown = Object.assign(Object.create(avsc.Type.forSchema("string")), { _read: readString });
+
 class LimitedArray extends library.ArrayType {
   override _read(tap: Tap): unknown {
     const items: unknown[] = [];
@@ -130,7 +152,7 @@ class LimitedMap extends library.MapType {
     const entries = {};
     for (let left = blockLength(tap); left > 0; left = left - 1 || blockLength(tap)) {
       step(tap);
-      setField(entries, tap.readString(), this.valuesType._read(tap));
+      setField(entries, readString(tap), this.valuesType._read(tap));
     }
     return entries;
   }

@@ -5,12 +5,14 @@ import type { CallTypes, SqlFunction } from "../../functions/sql-function.ts";
 import type { Call, Expression, Lambda } from "../../parser/expression-tree.ts";
 import { Refusal } from "../../refusal.ts";
 import { castOf } from "../../values/casts.ts";
+import { reportMisfit } from "../../values/misfits.ts";
 import { int, isSameType, type SqlType, varchar } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { widerType } from "../../values/widening.ts";
 import { coerce, withConversion } from "../coerce.ts";
 import { type CompiledExpression, compiledLiteral, nullOperand } from "../compiled.ts";
 import type { Compiler } from "../compiler.ts";
+import { nullOperandMisfit, reportingNullOperands } from "../null-operands.ts";
 import { applyFunction } from "./apply-function.ts";
 import { type Argument, type Match, timeUnitMs } from "./signatures.ts";
 import { boundType, type LambdaPattern } from "./type-pattern.ts";
@@ -143,14 +145,15 @@ export function compileCall(call: Call, compiler: Compiler): CompiledExpression 
         : "returns several rows, so it is only allowed in SELECT, and not inside another expression";
     throw new Refusal(call, `${definition.name} ${reason}.`);
   }
-  const { report } = compiler.context;
   const applied = {
     call: definition.create(types) as (...values: SqlValue[]) => SqlValue,
     takesNull: definition.takesNull,
     fail: (error: unknown) => {
-      if (error === nullOperand) return;
-      report?.(new Error(`${definition.name} failed: ${messageOf(error)}`, { cause: error }));
+      // The name of a TypeError shows that the function is faulty, not its arguments.
+      const reason = Error.isError(error) && error.name === "TypeError" ? String(error) : messageOf(error);
+      reportMisfit(error === nullOperand ? nullOperandMisfit : `${definition.name} failed: ${reason}`);
     },
   };
-  return { type: types.result, evaluate: applyFunction(applied, values) };
+  const compiled = { type: types.result, evaluate: applyFunction(applied, values) };
+  return definition.takesNull ? reportingNullOperands(compiled) : compiled;
 }

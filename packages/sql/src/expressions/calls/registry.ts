@@ -2,6 +2,7 @@
 import type { World } from "@samsa/env";
 import { builtInFunctions } from "../../functions/built-in.ts";
 import type { SqlFunction } from "../../functions/sql-function.ts";
+import { withCheckedResults } from "../../functions/user-results.ts";
 import type { Call } from "../../parser/expression-tree.ts";
 import { nearestName } from "../../parser/nearest-name.ts";
 import { Refusal } from "../../refusal.ts";
@@ -15,7 +16,7 @@ export function createFunctionRegistry(
   world: Pick<World, "clock" | "random">,
   userDefined: readonly SqlFunction[] = [],
 ): FunctionRegistry {
-  return new FunctionRegistry(builtInFunctions(world), userDefined);
+  return new FunctionRegistry(builtInFunctions(world), userDefined.map(withCheckedResults));
 }
 
 export class FunctionRegistry {

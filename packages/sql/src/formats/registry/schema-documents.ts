@@ -5,6 +5,7 @@ import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
 import {
   avroDecoder,
   decodeIndexes,
+  lastReplacedAvroText,
   protobufDecoders,
   readSchemaPrefix,
   type StoredSchema,
@@ -56,7 +57,9 @@ export function schemaDocument(
   const { schemaType } = stored.source;
   const message = schemaType === "PROTOBUF" ? decodeIndexes(rest) : undefined;
   const { type, decode } = readingOf(stored, message?.indexes);
-  return { plain: decode(data ?? rest.subarray(message?.length ?? 0)), type, isJson: schemaType === "JSON" };
+  const plain = decode(data ?? rest.subarray(message?.length ?? 0));
+  const replacedText = schemaType === "AVRO" ? lastReplacedAvroText() : undefined;
+  return { plain, type, isJson: schemaType === "JSON", replacedText };
 }
 
 /** For bytes of an unknown format. Undefined if they are not a value of a schema in the registry. */

@@ -1,9 +1,11 @@
 /** COLLECT_LIST, COLLECT_SET, HISTOGRAM and the like: functions that return the values of a group. */
+
 import { isSameValue } from "../../values/comparing.ts";
+import { reportMisfit } from "../../values/misfits.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type AggregateFunction, aggregate } from "../sql-function.ts";
 
-/** Values stored for each group; further ones are silently dropped, as in ksqlDB. */
+/** Values stored for each group; further ones are dropped as in ksqlDB, and reported. */
 const keptValuesMax = 1_000;
 
 type Counts = ReadonlyMap<string, number>;
@@ -18,12 +20,15 @@ export const collectionFunctions: readonly AggregateFunction[] = [
     "ARRAY<T>",
     {
       initial: (): Row => [],
-      add: (list: Row, value: SqlValue) => (list.length < keptValuesMax ? [...list, value] : list),
+      add: (list: Row, value: SqlValue) => (list.length < keptValuesMax ? [...list, value] : full(list)),
       subtract: (list: Row, value: SqlValue) => {
         const index = list.findLastIndex((item) => isSameValue(item, value));
         return index < 0 ? list : list.toSpliced(index, 1);
       },
-      merge: (one, other) => [...one, ...other].slice(0, keptValuesMax),
+      merge: (one, other) => {
+        const both = [...one, ...other];
+        return both.length > keptValuesMax ? full(both.slice(0, keptValuesMax)) : both;
+      },
       result: (list) => list,
     },
     { description: `An array of all values, up to ${keptValuesMax}.` },
@@ -74,14 +79,21 @@ export const collectionFunctions: readonly AggregateFunction[] = [
   ),
 ];
 
+/** Reports that a value is dropped, and returns the state. */
+function full<State>(state: State): State {
+  reportMisfit(`A group keeps at most ${keptValuesMax} values, so further ones are dropped.`);
+  return state;
+}
+
 function withValue(set: Row, value: SqlValue): Row {
-  const isKept = set.length >= keptValuesMax || set.some((item) => isSameValue(item, value));
-  return isKept ? set : [...set, value];
+  if (set.some((item) => isSameValue(item, value))) return set;
+  return set.length < keptValuesMax ? [...set, value] : full(set);
 }
 
 function counted(counts: Counts, value: string | null, by: number): Counts {
   const before = value === null ? undefined : counts.get(value);
-  if (value === null || (before === undefined && (by < 0 || counts.size >= keptValuesMax))) return counts;
+  if (value === null || (before === undefined && by < 0)) return counts;
+  if (before === undefined && counts.size >= keptValuesMax) return full(counts);
   const changed = new Map(counts);
   const count = (before ?? 0) + by;
   if (count > 0) changed.set(value, count);
@@ -92,8 +104,10 @@ function counted(counts: Counts, value: string | null, by: number): Counts {
 function changedFound([values, counts, others]: Found, value: SqlValue, by: number): Found {
   const index = values.findIndex((item) => isSameValue(item, value));
   if (index < 0) {
-    const isFull = values.length >= keptValuesMax || by < 0;
-    return isFull ? [values, counts, others + by] : [[...values, value], [...counts, by], others];
+    if (by < 0) return [values, counts, others + by];
+    return values.length >= keptValuesMax
+      ? full<Found>([values, counts, others + by])
+      : [[...values, value], [...counts, by], others];
   }
   const count = (counts[index] ?? 0) + by;
   return count > 0

@@ -4,8 +4,10 @@
  * Up to 256 values are stored as 8-byte hashes. Beyond that the state is a HyperLogLog: the first 12 bits of a hash
  * choose one of 4096 registers, which stores the maximum number of leading zeros of the other bits.
  */
+
 import { hash } from "node:crypto";
 import { rowBytes } from "../../formats/row-bytes.ts";
+import { reportMisfit } from "../../values/misfits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { type AggregateFunction, aggregate } from "../sql-function.ts";
 
@@ -24,6 +26,7 @@ function withHash(state: Uint8Array, one: Buffer): Uint8Array {
   if (hashesOf(state).some((other) => other.equals(one))) return state;
   const hashes = Buffer.concat([state, one]);
   if (hashes.length <= hashesMax * hashSize) return hashes;
+  reportMisfit(`A group has more than ${hashesMax} values, so its count is an estimate with an error of about 2 %.`);
   return hashesOf(hashes).reduce<Uint8Array>(withRegister, new Uint8Array(registerCount));
 }
 

@@ -1,5 +1,7 @@
 /** Standard deviation and correlation. */
+
 import { type AggregateFunction, aggregate } from "../sql-function.ts";
+import { checkSubtraction } from "./sums.ts";
 
 /** The count, the sum, and the sum of the squared distances from the mean. */
 type Spread = readonly [count: number, sum: number, squares: number];
@@ -15,8 +17,11 @@ function spread(name: string, resultOf: (variance: number) => number, descriptio
         value === null
           ? [count, sum, squares]
           : [count + 1, sum + value, squares + distance(count + 1, sum + value, value)],
-      subtract: ([count, sum, squares]: Spread, value: number | null): Spread =>
-        value === null ? [count, sum, squares] : [count - 1, sum - value, squares - distance(count, sum, value)],
+      subtract: ([count, sum, squares]: Spread, value: number | null): Spread => {
+        if (value === null) return [count, sum, squares];
+        checkSubtraction(sum, value);
+        return [count - 1, sum - value, squares - distance(count, sum, value)];
+      },
       merge: ([count, sum, squares], [otherCount, otherSum, otherSquares]): Spread => {
         const both = count + otherCount;
         const apart = count === 0 || otherCount === 0 ? 0 : otherSum / otherCount - sum / count;
@@ -38,6 +43,8 @@ type Pairs = readonly [count: number, x: number, y: number, xx: number, yy: numb
 
 function changedPairs([count, x, y, xx, yy, xy]: Pairs, by: 1 | -1, oneX: number | null, oneY: number | null): Pairs {
   if (oneX === null || oneY === null) return [count, x, y, xx, yy, xy];
+  if (by < 0) checkSubtraction(x, oneX);
+  if (by < 0) checkSubtraction(y, oneY);
   return [
     count + by,
     x + by * oneX,

@@ -6,6 +6,7 @@
 import { decimalText, integerOf, powerOfTen } from "@samsa/values";
 import { type BigintValue, intOfBigint, wrappedBigint } from "../../values/bigints.ts";
 import { doubleOfDecimal } from "../../values/decimals.ts";
+import { reportMisfit } from "../../values/misfits.ts";
 import { type DecimalSqlType, type SqlType, typeText } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type AggregateFunction, type Aggregator, aggregate, typedAggregate } from "../sql-function.ts";
@@ -35,8 +36,19 @@ const ofDecimals: Arithmetic = {
 const ofDoubles: Arithmetic = {
   zero: 0,
   plus: (one: number, other: number) => one + other,
-  minus: (one: number, other: number) => one - other,
+  minus(one: number, other: number) {
+    checkSubtraction(one, other);
+    return one - other;
+  },
 };
+
+/** A sum of DOUBLEs cannot forget NaN or Infinity, nor the digits that a far larger value has rounded away. */
+export function checkSubtraction(sum: number, value: number): void {
+  if (!Number.isFinite(sum))
+    reportMisfit(`The sum stays ${sum - value}, although the value ${value} has left the group.`);
+  else if (Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(sum - value) < Math.abs(value) * 1e-9)
+    reportMisfit(`The value ${value} has left the group, but the digits that it has rounded away are lost.`);
+}
 
 function arithmeticOf(type: SqlType | undefined): Arithmetic {
   if (type?.kind === "INT" || type?.kind === "BIGINT") return ofIntegers;

@@ -1,5 +1,8 @@
 /** Functions of maps. */
+
 import { compareValues } from "../../values/comparing.ts";
+import { mapOfEntries, ownKeyOf } from "../../values/maps.ts";
+import { reportMisfit } from "../../values/misfits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
@@ -11,8 +14,11 @@ export const mapFunctions: readonly SqlFunction[] = [
     "AS_MAP",
     ["ARRAY<K>", "ARRAY<V>"],
     "MAP<K, V>",
-    (keys: Items, values: Items) =>
-      new Map(keys.slice(0, values.length).map((key, index) => [key, values[index] ?? null])),
+    (keys: Items, values: Items) => {
+      if (keys.length !== values.length)
+        reportMisfit(`AS_MAP has ${keys.length} keys and ${values.length} values, so the last ones are dropped.`);
+      return mapOfEntries(keys.slice(0, values.length).map((key, index) => [key, values[index] ?? null]));
+    },
     { description: "A map with the keys of one array and the values of another." },
   ),
   scalar("MAP_KEYS", ["MAP<K, V>"], "ARRAY<K>", (entries: Entries) => [...entries.keys()], {
@@ -26,7 +32,9 @@ export const mapFunctions: readonly SqlFunction[] = [
     ["MAP<K, V>", "MAP<K, V>"],
     "MAP<K, V>",
     (one: Entries | null, other: Entries | null) =>
-      one === null || other === null ? (one ?? other) : new Map([...one, ...other]),
+      one === null || other === null
+        ? (one ?? other)
+        : new Map([...one, ...[...other].map(([key, value]) => [ownKeyOf(one, key), value] as const)]),
     { description: "The entries of both maps. If both have a key, the second one wins.", takesNull: true },
   ),
   scalar(

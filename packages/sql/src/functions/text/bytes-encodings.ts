@@ -1,10 +1,12 @@
 /** The four encodings of bytes in ksqlDB: hex, utf8, ascii and base64. */
+import { isUtf8 } from "@samsa/values";
+import { reportMisfit } from "../../values/misfits.ts";
 
 const encodings = new Map<string, { read: (text: string) => Uint8Array; write: (bytes: Buffer) => string }>([
   ["hex", { read: readHex, write: (bytes) => bytes.toString("hex") }],
-  ["utf8", { read: (text) => Buffer.from(text), write: (bytes) => bytes.toString() }],
+  ["utf8", { read: (text) => Buffer.from(text), write: readUtf8 }],
   // Characters outside ASCII are written as ? and read as �, as in Java.
-  ["ascii", { read: (text) => Buffer.from(text.replaceAll(/\P{ASCII}/gu, "?")), write: readAscii }],
+  ["ascii", { read: (text) => Buffer.from(asciiOnly(text, "?")), write: readAscii }],
   ["base64", { read: readBase64, write: (bytes) => bytes.toString("base64") }],
 ]);
 
@@ -29,7 +31,20 @@ function encodingOf(name: string) {
 }
 
 function readAscii(bytes: Buffer): string {
-  return bytes.toString("latin1").replaceAll(/\P{ASCII}/gu, "\u{fffd}");
+  return asciiOnly(bytes.toString("latin1"), "\u{fffd}");
+}
+
+function asciiOnly(text: string, replacement: string): string {
+  const replaced = text.replaceAll(/\P{ASCII}/gu, replacement);
+  if (replaced !== text) reportMisfit(`Characters outside ASCII are replaced in '${replaced}'.`);
+  return replaced;
+}
+
+function readUtf8(bytes: Buffer): string {
+  const text = bytes.toString();
+  if (text.includes("\ufffd") && !isUtf8(bytes))
+    reportMisfit(`Bytes that are not valid UTF-8 have become U+FFFD in '${text}'.`);
+  return text;
 }
 
 /** Also accepts `0x21` and `x'21'`. An odd number of digits is only valid after `0x`. */
@@ -44,5 +59,7 @@ function readHex(text: string): Uint8Array {
 
 function readBase64(text: string): Uint8Array {
   if (!/^[A-Za-z\d+/]*={0,2}$/.test(text)) throw new Error(`'${text}' is not valid base64.`);
+  if (text.replaceAll("=", "").length % 4 === 1)
+    reportMisfit(`The last character of '${text}' is no whole byte, so it is dropped.`);
   return Buffer.from(text, "base64");
 }

@@ -1,5 +1,9 @@
 /** The functions for VARCHAR only. Those that also work on BYTES are in `text-or-bytes.ts`. */
+
 import { createHash } from "node:crypto";
+import { mapOfEntries } from "../../values/maps.ts";
+import { reportMisfit } from "../../values/misfits.ts";
+import type { SqlValue } from "../../values/sql-value.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 import { encodeText, readEncoded, uuidText } from "./bytes-encodings.ts";
 
@@ -86,14 +90,18 @@ function positionOf(text: string, searched: string, position = 1, occurrence = 1
   }
 }
 
-function splitToMap(text: string, betweenEntries: string, betweenKeyAndValue: string): Map<string, string> | null {
+function splitToMap(text: string, betweenEntries: string, betweenKeyAndValue: string): SqlValue {
   if (betweenEntries === "" || betweenKeyAndValue === "") return null;
-  const map = new Map<string, string>();
+  const entries: [string, string][] = [];
   for (const entry of text.split(betweenEntries)) {
-    const [key, value] = entry.split(betweenKeyAndValue);
-    if (key !== undefined && value !== undefined) map.set(key, value);
+    const [key = "", value, more] = entry.split(betweenKeyAndValue);
+    if (value !== undefined) entries.push([key, value]);
+    if (more !== undefined || (value === undefined && entry !== ""))
+      reportMisfit(
+        `The entry '${entry}' needs exactly one '${betweenKeyAndValue}', so it is ${more === undefined ? "dropped" : "cut"}.`,
+      );
   }
-  return map;
+  return mapOfEntries(entries);
 }
 
 /** Trims the same characters as Java's `trim`: everything up to U+0020. */

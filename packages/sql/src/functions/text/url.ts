@@ -1,4 +1,5 @@
 /** The functions for URLs: extracting parts, and encoding parameters. */
+import { reportMisfit } from "../../values/misfits.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
 interface UrlParts {
@@ -83,5 +84,8 @@ function encodeParameter(text: string): string {
 
 function decodeParameter(text: string): string {
   if (/%(?![\da-f]{2})/i.test(text)) throw new Error(`'${text}' contains a % without two hexadecimal digits.`);
-  return new URLSearchParams(`_=${text.replaceAll("&", "%26")}`).get("_") ?? "";
+  const result = new URLSearchParams(`_=${text.replaceAll("&", "%26")}`).get("_") ?? "";
+  if (result.includes("\ufffd") && !/\ufffd|%EF%BF%BD/i.test(text))
+    reportMisfit(`Bytes of '${text}' that are not valid UTF-8 have become U+FFFD.`);
+  return result;
 }

@@ -1,4 +1,5 @@
 /** Date arithmetic: DATEADD(DAYS, 10, day) and the like. */
+import { reportMisfit } from "../../values/misfits.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
 const dayMs = 86_400_000;
@@ -7,7 +8,11 @@ export const timeUnitFunctions: readonly SqlFunction[] = [
   ...addAndSubtract("DATE", (days, ms) => Math.floor((days * dayMs + ms) / dayMs)),
   // Wraps around at midnight.
   ...addAndSubtract("TIME", (time, ms) => (((time + ms) % dayMs) + dayMs) % dayMs),
-  ...addAndSubtract("TIMESTAMP", (timestamp, ms) => timestamp + ms),
+  ...addAndSubtract("TIMESTAMP", (timestamp, ms) => {
+    const sum = timestamp + ms;
+    if (!Number.isSafeInteger(sum)) reportMisfit(`${sum} milliseconds do not fit TIMESTAMP, so they are rounded.`);
+    return sum;
+  }),
 ];
 
 function addAndSubtract(type: string, add: (moment: number, ms: number) => number): readonly SqlFunction[] {

@@ -1,4 +1,5 @@
 /** Conversions of dates and times to text and numbers, and back. The patterns are those of java.time. */
+import { overflowed } from "../../values/misfits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { TimePattern } from "../../values/time-patterns/time-pattern.ts";
 import { offsetAt, offsetOfLocal, timeZone } from "../../values/time-patterns/time-zones.ts";
@@ -16,9 +17,15 @@ export const timeFunctions: readonly SqlFunction[] = [
   scalar("FROM_DAYS", ["INT"], "DATE", (days: number) => days, {
     description: "The DATE that is this number of days after 1970-01-01.",
   }),
-  scalar("FROM_UNIXTIME", ["BIGINT"], "TIMESTAMP", (ms: number | bigint) => Number(ms), {
-    description: "The TIMESTAMP that is this number of milliseconds after 1970-01-01, in UTC.",
-  }),
+  scalar(
+    "FROM_UNIXTIME",
+    ["BIGINT"],
+    "TIMESTAMP",
+    (ms: number | bigint) => (typeof ms === "number" ? ms : overflowed(ms, "TIMESTAMP", Number(ms))),
+    {
+      description: "The TIMESTAMP that is this number of milliseconds after 1970-01-01, in UTC.",
+    },
+  ),
   scalar("UNIX_DATE", ["DATE"], "INT", (days: number) => days, {
     description: "The number of days from 1970-01-01 to the DATE.",
   }),

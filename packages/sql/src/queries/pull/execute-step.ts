@@ -4,7 +4,7 @@
  */
 import { rowBytes } from "../../formats/row-bytes.ts";
 import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts";
-import { groupAggregatorOf } from "../../graph/group-totals.ts";
+import { groupAggregatorOf, nullInGroupKey } from "../../graph/group-totals.ts";
 import { explodedRows } from "../../graph/row-steps.ts";
 import type { Aggregate, Join, JoinSide, Read, Step } from "../../plan/steps.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
@@ -57,6 +57,7 @@ async function* aggregated(step: Aggregate, context: PullContext): RowBatches {
   const { log } = context;
   const { groupBy, calls } = step;
   const { initial, add, results } = groupAggregatorOf(calls, log);
+  const doing = `grouping by ${groupBy.map(({ text }) => text).join(", ")}`;
   const groups = new Map<string, { readonly by: Row; states: Row }>();
   // Without GROUP BY there is always one group, even without rows.
   if (groupBy.length === 0) groups.set(textOf([]), { by: [], states: initial() });
@@ -64,7 +65,10 @@ async function* aggregated(step: Aggregate, context: PullContext): RowBatches {
     for (const row of rows) {
       const by = groupBy.map((each) => evaluateOrLog(each, row, log));
       // As in persistent queries, a row with NULL in GROUP BY is skipped.
-      if (by.includes(null)) continue;
+      if (by.includes(null)) {
+        log({ doing, reason: nullInGroupKey });
+        continue;
+      }
       const key = textOf(by);
       const group = groups.get(key) ?? { by, states: initial() };
       const values = calls.flatMap((call) => call.arguments.map((each) => evaluateOrLog(each, row, log)));

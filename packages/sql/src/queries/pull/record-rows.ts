@@ -4,7 +4,7 @@ import { bufferOf } from "@samsa/values";
 import type { Key } from "../../graph/flow.ts";
 import type { ProcessingLog } from "../../graph/graph-context.ts";
 import { keyBytes, prepareSchemas, type RecordHeader } from "../../graph/row-reader.ts";
-import { isTruncated, type Position, type RowChange, SourceChanges } from "../../graph/source-changes.ts";
+import { isTruncated, keylessRow, type Position, type RowChange, SourceChanges } from "../../graph/source-changes.ts";
 import { hasIrreproducibleKeys, sourceKeys } from "../../graph/source-keys.ts";
 import type { Read } from "../../plan/steps.ts";
 import type { Source } from "../../sources/source.ts";
@@ -100,6 +100,7 @@ async function latestRecords(source: Source, records: Batches, log: ProcessingLo
     for (const record of batch)
       if (record.key !== null)
         update(latest, latin1(keys.encode(keys.decode(record.key))), record.value === null ? null : record, source);
+      else if (record.value !== null) log({ doing: `reading a record of ${source.topic}`, reason: keylessRow });
   return [...latest.values()];
 }
 

@@ -191,7 +191,10 @@ export class RunningQuery {
       applicationId: applicationIdOf(prefix, this.#query.id),
       stateDirectory,
       startTimeoutMs,
-      onBadRecord: "skip",
+      onBadRecord: ({ message }) => {
+        this.problems.note({ doing: "processing a record", reason: message });
+        return "skip";
+      },
       ...(endpoint === undefined ? {} : { endpoint }),
     };
   }

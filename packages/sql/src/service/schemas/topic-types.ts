@@ -163,6 +163,13 @@ function scalarType(values: readonly unknown[]): Type {
   if (!present.every((value) => typeof value === "number" || typeof value === "bigint" || isExactNumber(value)))
     return text;
   const texts = present.map((value) => (isExactNumber(value) ? value.rawJSON : String(value)));
-  if (!texts.every((each) => /^-?\d+$/.test(each))) return { kind: "float64" };
+  if (!texts.every((each) => /^-?\d+$/.test(each))) return texts.every(fitsDouble) ? { kind: "float64" } : text;
   return texts.every((each) => BigInt.asIntN(64, BigInt(each)) === BigInt(each)) ? { kind: "int64" } : text;
+}
+
+/** Programs print doubles with up to 17 significant digits. Larger integers and longer numbers come from exact types. */
+function fitsDouble(number: string): boolean {
+  if (/^-?\d+$/.test(number)) return Number.isSafeInteger(Number(number));
+  const digits = number.replace(/e.*|\D/gi, "").replace(/^0+|0+$/g, "");
+  return digits.length <= 17 && Number.isFinite(Number(number));
 }

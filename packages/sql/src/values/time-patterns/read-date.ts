@@ -2,7 +2,9 @@
  * Parses dates as ksqlDB's PARSE_DATE does, which is far more lenient than java.time: a number may have fewer digits
  * than letters, the 31st of June is the 1st of July, and text after the date is ignored.
  */
+
 import { LocalDate } from "@js-joda/core";
+import { reportMisfit } from "../misfits.ts";
 import { isName, nameLists } from "./names.ts";
 import type { FieldPart, PatternPart } from "./read-pattern.ts";
 
@@ -24,6 +26,11 @@ export function readDate(parts: readonly PatternPart[], text: string): number {
     dayOfYear === undefined
       ? first.plusMonths(month - 1).plusDays((fields.get("d") ?? 1) - 1)
       : first.plusDays(dayOfYear - 1);
+  const isValid =
+    dayOfYear === undefined
+      ? date.monthValue() === month && date.dayOfMonth() === (fields.get("d") ?? 1)
+      : date.dayOfYear() === dayOfYear;
+  if (!isValid) reportMisfit(`The date '${text}' does not exist, so it is ${date}.`);
   return date.toEpochDay();
 }
 

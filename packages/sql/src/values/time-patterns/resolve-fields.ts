@@ -1,5 +1,7 @@
 /** Combines the parsed fields. Missing ones have their minimum, and the year is 1970. */
+
 import { LocalDate, type ZoneId } from "@js-joda/core";
+import { reportMisfit } from "../misfits.ts";
 import { timeZone } from "./time-zones.ts";
 
 type Fields = ReadonlyMap<string, number | string>;
@@ -10,6 +12,8 @@ export function dateOf(fields: Fields): number {
   const dayOfYear = numberOf(fields, "D", 1, LocalDate.of(year, 1, 1).lengthOfYear());
   const first = LocalDate.of(year, numberOf(fields, "M", 1, 12) ?? numberOf(fields, "L", 1, 12) ?? 1, 1);
   const day = Math.min(numberOf(fields, "d", 1, 31) ?? 1, first.lengthOfMonth());
+  if (day < Number(fields.get("d")))
+    reportMisfit(`The month has no day ${fields.get("d")}, so the date is ${first.withDayOfMonth(day)}.`);
   const date = dayOfYear === undefined ? first.withDayOfMonth(day) : LocalDate.ofYearDay(year, dayOfYear);
   const weekday = (date.dayOfWeek().value() % 7) + 1;
   if ((fields.get("E") ?? weekday) !== weekday) throw new Error(`${date} is not the day of the week in the text.`);

@@ -1,0 +1,40 @@
+/**
+ * Arithmetic with NULL makes the whole expression NULL, as in ksqlDB. That is reported where standard SQL would have a
+ * value: in IFNULL(a + 1, 0), STRUCT(x := a + 1, y := b) or a + 1 > 0 OR b.
+ */
+import type { Expression } from "../parser/expression-tree.ts";
+import { reportMisfit } from "../values/misfits.ts";
+import { type CompiledExpression, nullOperand } from "./compiled.ts";
+
+export const nullOperandMisfit =
+  "Arithmetic or || with NULL makes the whole expression NULL. Use IFNULL on the operand itself.";
+
+const typesThatTakeNull: ReadonlySet<Expression["type"]> = new Set([
+  "case",
+  "is null",
+  "is distinct",
+  "in",
+  "array",
+  "map",
+  "struct",
+] as const);
+
+/** Whether the node can have a value although one of its parts is NULL. Calls know that from their function. */
+export function takesNull(node: Expression): boolean {
+  return typesThatTakeNull.has(node.type) || (node.type === "infix" && node.operator === "OR");
+}
+
+export function reportingNullOperands(compiled: CompiledExpression): CompiledExpression {
+  const { evaluate } = compiled;
+  return {
+    ...compiled,
+    evaluate: (row) => {
+      try {
+        return evaluate(row);
+      } catch (error) {
+        if (error === nullOperand) reportMisfit(nullOperandMisfit);
+        throw error;
+      }
+    },
+  };
+}

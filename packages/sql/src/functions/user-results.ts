@@ -1,0 +1,67 @@
+/** Checks the results of user-defined functions, since TypeScript cannot compare them with the text of their types. */
+import { integerOf, isMap } from "@samsa/values";
+import { type SqlType, typeText } from "../values/sql-type.ts";
+import type { SqlValue } from "../values/sql-value.ts";
+import type { SqlFunction } from "./sql-function.ts";
+
+/** The returned function throws if a result is not of its type, which formats would change silently. */
+export function withCheckedResults(definition: SqlFunction): SqlFunction {
+  if (definition.kind === "aggregate")
+    return {
+      ...definition,
+      create(types, constants) {
+        const aggregator = definition.create(types, constants);
+        // The aggregator may be an instance of a class, so it is not copied.
+        return Object.create(aggregator, {
+          result: { value: (state: never) => checkedValue(aggregator.result(state), types.result) },
+        });
+      },
+    };
+  const create: typeof definition.create = (types) => {
+    const call = definition.create(types);
+    const type: SqlType = definition.kind === "table" ? { kind: "ARRAY", items: types.result } : types.result;
+    return (...values) => checkedValue(call(...values), type) as never;
+  };
+  return { ...definition, create } as SqlFunction;
+}
+
+/** Equal integers get one representation, and undefined is NULL. */
+function checkedValue(value: unknown, type: SqlType): SqlValue {
+  if (value === null || value === undefined) return null;
+  const checked = valueOfType(value, type);
+  if (checked !== undefined) return checked;
+  throw new Error(`The result has the ${typeof value} ${String(value)}, which is not a value of ${typeText(type)}.`);
+}
+
+function valueOfType(value: unknown, type: SqlType): SqlValue | undefined {
+  switch (type.kind) {
+    case "BOOLEAN":
+      return typeof value === "boolean" ? value : undefined;
+    case "VARCHAR":
+      return typeof value === "string" ? value : undefined;
+    case "DOUBLE":
+      return typeof value === "number" ? value : undefined;
+    case "DECIMAL":
+      return typeof value === "bigint" ? value : undefined;
+    case "BYTES":
+      return ArrayBuffer.isView(value) ? (value as Uint8Array) : undefined;
+    case "ARRAY":
+      return Array.isArray(value) ? value.map((item) => checkedValue(item, type.items)) : undefined;
+    case "MAP":
+      if (!isMap(value)) return undefined;
+      return new Map(
+        Array.from(value, ([key, item]) => [checkedValue(key, type.keys), checkedValue(item, type.values)]),
+      );
+    case "STRUCT":
+      if (!Array.isArray(value) || value.length > type.fields.length) return undefined;
+      return type.fields.map((field, index) => checkedValue(value[index], field.type));
+    default:
+      return integerOfBits(value, type.kind === "BIGINT" ? 64 : type.kind === "TIMESTAMP" ? 54 : 32);
+  }
+}
+
+function integerOfBits(value: unknown, bits: number): SqlValue | undefined {
+  if (typeof value !== "bigint" && !Number.isInteger(value)) return undefined;
+  const integer = BigInt(value as number | bigint);
+  return BigInt.asIntN(bits, integer) === integer ? integerOf(integer) : undefined;
+}
