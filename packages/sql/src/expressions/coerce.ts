@@ -6,8 +6,8 @@
 import { messageOf } from "@samsa/env";
 import type { Node } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
-import { type Conversion, castOf, castOfPlain, identityConversion } from "../values/casts.ts";
-import { parseDecimal, rescale, typeOfDecimal } from "../values/decimals.ts";
+import { type Conversion, castOf, castOfPlain, decimalOfText, identityConversion } from "../values/casts.ts";
+import { fittedDecimal, parseDecimal, rescale, typeOfDecimal } from "../values/decimals.ts";
 import { reportMisfit, takeMisfits } from "../values/misfits.ts";
 import { bigint, int, type SqlType, typeText } from "../values/sql-type.ts";
 import { isNumber, wideningOf, widerType } from "../values/widening.ts";
@@ -61,6 +61,8 @@ function coerceLiteral({ evaluate }: CompiledExpression, from: SqlType, to: SqlT
 }
 
 function castOfLiteral(from: SqlType, to: SqlType): Conversion | undefined {
+  if (from.kind === "VARCHAR" && to.kind === "DECIMAL")
+    return (text) => fittedDecimal(decimalOfText(text as string), to);
   if (from.kind === "VARCHAR") return to.kind === "BOOLEAN" ? yesOrNo : castOfPlain(from, to);
   if (to.kind === "VARCHAR") return castOfPlain(from, to);
   if (to.kind === "DECIMAL" && (from.kind === "DECIMAL" || isWhole(from))) return castWithoutLoss(from, to);

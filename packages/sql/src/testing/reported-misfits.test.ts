@@ -92,6 +92,10 @@ const expressions: [expression: string, json: string, reasons: RegExp][] = [
   ["EXPLODE(ARRAY[1]) + IFNULL(TEXTS(i), 0)", "1", /the string 1, which is not a value of INT/],
   ["CENTS(i)", "null", /the number 12\.5, which is not a value of DECIMAL/],
   ["ARRAY_SORT(ARRAY[ARRAY[10], ARRAY[9, n], ARRAY[9, 1], ARRAY[9]])", "[[9],[9,1],[9,null],[10]]", none],
+  ["REDUCE(ARRAY[0.5, 0.5, 0.5], 1.0, (s, x) => s * x)", "0.13", /^0\.125 is rounded to 0\.13\.$/],
+  ["MAP(1.01 := 1)['1.005']", "1", /^1\.005 is rounded to 1\.01\.$/],
+  ["INT_FROM_BYTES(TO_BYTES('abcd', 'utf8'), 'LITTLE')", "null", /neither BIG_ENDIAN nor/],
+  ["GENERATE_SERIES(1, 0, 5)", "[]", none],
   ["ARRAY[GREATEST(2e0, nan, 1e0), LEAST(nan, 1e0)]", '["NaN",1.0]', none],
   ["ARRAY_SORT(ARRAY[3e0, nan, 1e0, 2e0])", '[1.0,2.0,3.0,"NaN"]', none],
 ];

@@ -113,7 +113,7 @@ function booleanOfText(text: string): boolean {
   return word === "true";
 }
 
-function decimalOfText(text: string): Decimal {
+export function decimalOfText(text: string): Decimal {
   const decimal = parseDecimal(text.trim());
   if (decimal === undefined) throw new Error(`'${text}' is not a number.`);
   return decimal;

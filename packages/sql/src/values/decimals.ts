@@ -1,6 +1,7 @@
 /** The arithmetic of DECIMAL values, which are all their digits as a bigint. Nothing is rounded unless requested. */
 import { type Decimal, decimalText, parseDecimal as parseAnyDecimal, powerOfTen } from "@samsa/values";
 import { precisionMax } from "./limits.ts";
+import { reportMisfit } from "./misfits.ts";
 import type { DecimalSqlType } from "./sql-type.ts";
 
 /** Rounding modes. Half up rounds away from zero, half towards positive to the next higher number. */
@@ -55,6 +56,14 @@ export function toDecimalType({ digits, scale }: Decimal, type: DecimalSqlType):
   if (absolute(fitted) >= powerOfTen(type.precision)) {
     throw new Error(`${decimalText(digits, scale)} has too many digits for DECIMAL(${type.precision}, ${type.scale}).`);
   }
+  return fitted;
+}
+
+/** Like `toDecimalType`, for conversions that nobody has requested: rounding is reported. */
+export function fittedDecimal(decimal: Decimal, type: DecimalSqlType): bigint {
+  const fitted = toDecimalType(decimal, type);
+  if (decimal.scale > type.scale && rescale(fitted, type.scale, decimal.scale) !== decimal.digits)
+    reportMisfit(`${decimalText(decimal.digits, decimal.scale)} is rounded to ${decimalText(fitted, type.scale)}.`);
   return fitted;
 }
 

@@ -5,6 +5,7 @@ import type { CallTypes, SqlFunction } from "../../functions/sql-function.ts";
 import type { Call, Expression, Lambda } from "../../parser/expression-tree.ts";
 import { Refusal } from "../../refusal.ts";
 import { castOf } from "../../values/casts.ts";
+import { fittedDecimal } from "../../values/decimals.ts";
 import { reportMisfit } from "../../values/misfits.ts";
 import { int, isSameType, type SqlType, varchar } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
@@ -119,8 +120,10 @@ function bindResult(
   const type = expected && body.type ? stateType(expected, body.type) : (expected ?? body.type);
   if (type === null) throw new Refusal(lambda.body, "The type of this NULL is unknown. Use CAST(NULL AS …).");
   bindings.set(result.name, type);
-  const cast = body.type?.kind === "DECIMAL" && type.kind === "DECIMAL" ? castOf(body.type, type) : undefined;
-  return cast === undefined ? coerce(body, type, lambda.body) : withConversion(body, type, cast);
+  if (body.type?.kind !== "DECIMAL" || type.kind !== "DECIMAL" || isSameType(body.type, type))
+    return coerce(body, type, lambda.body);
+  const { scale } = body.type;
+  return withConversion(body, type, (digits) => fittedDecimal({ digits: digits as bigint, scale }, type));
 }
 
 /** Sums of DECIMAL get a digit more with each step. This is the precision of the state; sums beyond it fail. */

@@ -157,9 +157,8 @@ function arrayJoin(parameters: readonly string[]): SqlFunction {
 
 function series(from: BigintValue, to: BigintValue, step: number): Items {
   if (step === 0) throw new Error("The step must not be 0.");
+  if (step > 0 ? from > to : from < to) return [];
   const length = (BigInt(to) - BigInt(from)) / BigInt(step) + 1n;
   if (length > itemsMax) throw new Error(`This sequence would have ${length} items, but the limit is ${itemsMax}.`);
-  return Array.from({ length: Math.max(Number(length), 0) }, (_, index) =>
-    integerOf(BigInt(from) + BigInt(index * step)),
-  );
+  return Array.from({ length: Number(length) }, (_, index) => integerOf(BigInt(from) + BigInt(index * step)));
 }

@@ -1,5 +1,6 @@
 /** Conversions of BYTES to text and numbers, and back. */
 import { integerOf } from "@samsa/values";
+import { reportMisfit } from "../../values/misfits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 import { encodeText, readEncoded } from "./bytes-encodings.ts";
@@ -24,7 +25,9 @@ function number(
 ): readonly SqlFunction[] {
   const evaluate = (bytes: Uint8Array, order = "BIG_ENDIAN") => {
     const isLittle = order.toUpperCase() === "LITTLE_ENDIAN";
-    if (bytes.length !== length || (!isLittle && order.toUpperCase() !== "BIG_ENDIAN")) return null;
+    const isKnown = isLittle || order.toUpperCase() === "BIG_ENDIAN";
+    if (!isKnown) reportMisfit(`'${order}' is neither BIG_ENDIAN nor LITTLE_ENDIAN, so the result is NULL.`);
+    if (bytes.length !== length || !isKnown) return null;
     return read(new DataView(bytes.buffer, bytes.byteOffset, length), isLittle);
   };
   const description = `Converts ${length} big-endian bytes to a number. NULL for any other number of bytes.`;
