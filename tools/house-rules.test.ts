@@ -18,7 +18,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { isolatedDeclarationSync } from "rolldown/experimental";
-import { circlesIn } from "./import-circles.ts";
+import { findImportCycles } from "./import-circles.ts";
 
 const root = join(import.meta.dirname, "..");
 
@@ -141,7 +141,7 @@ test("every source file starts with a comment on its purpose", () => {
 
 test("the folders of a package import downwards only", (context) => {
   for (const packageFolder of packageFolders)
-    assert.deepEqual(circlesIn(join(root, "packages", packageFolder, "src")), [], packageFolder);
+    assert.deepEqual(findImportCycles(join(root, "packages", packageFolder, "src")), [], packageFolder);
   const place = mkdtempSync(join(tmpdir(), "samsa-circle-"));
   context.after(() => rmSync(place, { recursive: true }));
   for (const [folder, other] of [
@@ -151,7 +151,7 @@ test("the folders of a package import downwards only", (context) => {
     mkdirSync(join(place, folder));
     writeFileSync(join(place, folder, "one.ts"), `import { one } from "../${other}/one.ts";\n`);
   }
-  assert.deepEqual(circlesIn(place), [["down", "up"]], "a circle is found");
+  assert.deepEqual(findImportCycles(place), [["down", "up"]], "a circle is found");
 });
 
 test("private members are #private; only constructors use the keyword", () => {

@@ -8,7 +8,7 @@ const statement =
   /^(?:import|export)\s+(?<type>type\s)?(?<names>[^;]*?)\s*from\s+"(?<from>\.[^"]+)"|import\("(?<later>\.[^"]+)"\)/gm;
 
 /** Returns the circles among the top folders of `src`, as lists of folder names. Tests and types are ignored. */
-export function circlesIn(src: string): string[][] {
+export function findImportCycles(src: string): string[][] {
   const imports = importsBetweenFolders(src);
   const above = new Map([...imports.keys()].map((folder) => [folder, reachedFrom(folder, imports)]));
   const circles = new Map<string, string[]>();

@@ -6,20 +6,20 @@ import { execFileSync } from "node:child_process";
 import { cpus, loadavg } from "node:os";
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
-import type { Figures } from "./broker-turn.ts";
-import { judge, markdown } from "./report.ts";
+import type { Measurements } from "./broker-turn.ts";
+import { compareWithLimits, markdown } from "./report.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
 /** The exit code is 1 if a limit is missed. */
 export async function compareWithKafka(
-  run: { readonly name: string; readonly rounds: number; readonly rows: Parameters<typeof judge>[2] },
-  measure: (kind: BrokerKind) => Promise<Figures>,
+  run: { readonly name: string; readonly rounds: number; readonly rows: Parameters<typeof compareWithLimits>[2] },
+  measure: (kind: BrokerKind) => Promise<Measurements>,
 ): Promise<void> {
   execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { stdio: "inherit" });
-  const rounds: Map<BrokerKind, Figures>[] = [];
+  const rounds: Map<BrokerKind, Measurements>[] = [];
   for (let round = 1; round <= run.rounds; round++) {
-    const figures = new Map<BrokerKind, Figures>();
+    const figures = new Map<BrokerKind, Measurements>();
     const kinds: readonly BrokerKind[] = ["samsa", "apache-kafka"];
     for (const kind of round % 2 === 1 ? kinds : kinds.toReversed()) {
       const measured = await measure(kind);
@@ -29,7 +29,7 @@ export async function compareWithKafka(
     }
     rounds.push(figures);
   }
-  const results = judge(rounds, {}, run.rows);
+  const results = compareWithLimits(rounds, {}, run.rows);
   console.log(`\n${markdown(results)}\n`);
   console.log(
     `${run.name} run, ${run.rounds} rounds, ${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`,

@@ -8,7 +8,7 @@ import { Broker } from "./brokers.ts";
 
 const loadScript = join(import.meta.dirname, "..", "clients", "load.py");
 
-export interface Scale {
+export interface WorkloadSizes {
   /** The warm-up load of Apache Kafka; Samsa gets a tenth. */
   readonly warmBytes: number;
   readonly produceBytes: number;
@@ -39,15 +39,15 @@ export interface Scale {
   readonly deepLogBytes: number;
 }
 
-export type Figures = Map<string, number>;
+export type Measurements = Map<string, number>;
 
-export interface Moved {
+export interface Transferred {
   readonly seconds: number;
   readonly bytes: number;
   readonly records: number;
 }
 
-export async function load<T>(verb: string, ...args: readonly (string | number)[]): Promise<T> {
+export async function runLoad<T>(verb: string, ...args: readonly (string | number)[]): Promise<T> {
   const result = await run(paths.python, [loadScript, verb, ...args.map(String)], { timeoutMs: 900_000 });
   return JSON.parse(result.stdout.toString()) as T;
 }
@@ -62,8 +62,8 @@ export function producerPerformance(broker: Broker, topic: string, records: numb
 
 export async function onOneBroker(
   kind: BrokerKind,
-  work: (broker: Broker, figures: Figures) => Promise<void>,
-): Promise<Figures> {
+  work: (broker: Broker, figures: Measurements) => Promise<void>,
+): Promise<Measurements> {
   const setup = await setUpNode({
     formatBy: kind,
     properties: {
@@ -72,7 +72,7 @@ export async function onOneBroker(
       "max.connections.per.ip": "100000",
     },
   });
-  const figures: Figures = new Map();
+  const figures: Measurements = new Map();
   const broker = new Broker(kind, setup, { loopDelayFile: join(setup.directory, "loop-delay.json") });
   try {
     await broker.ready();
@@ -93,38 +93,38 @@ export async function topic(
   await createTopics(broker.setup.bootstrap, [{ name, configs, partitions }]);
 }
 
-export async function warm(broker: Broker, scale: Scale): Promise<void> {
+export async function warmUpBroker(broker: Broker, scale: WorkloadSizes): Promise<void> {
   await topic(broker, "warm", { "retention.bytes": "200000000", "segment.bytes": "100000000" });
   const bytes = broker.kind === "samsa" ? scale.warmBytes / 10 : scale.warmBytes;
-  await load("produce", broker.setup.bootstrap, "warm", Math.floor(bytes), 1024);
+  await runLoad("produce", broker.setup.bootstrap, "warm", Math.floor(bytes), 1024);
 }
 
 /**
  * Measures the CPU per GB of a plain produce, for groups of workloads without one. It decides whether a round is void.
  */
-export async function notePlainCost(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+export async function measureBaselineCpu(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   await topic(broker, "plain");
   const [plain, cpu] = await broker.cpuOf(() =>
-    load<Moved>("produce", broker.setup.bootstrap, "plain", scale.produceBytes / 2, 1024),
+    runLoad<Transferred>("produce", broker.setup.bootstrap, "plain", scale.produceBytes / 2, 1024),
   );
   figures.set("plainCpu", cpu / (plain.bytes / 1e9));
 }
 
-export interface Cost {
+export interface CpuCost {
   readonly records: number;
   /** The CPU time that the broker used. */
   readonly cpuSeconds: number;
 }
 
 /** Adds one part of a row. */
-export function addCost(costs: Map<string, Cost[]>, name: string, cost: Cost): void {
+export function addCpuCost(costs: Map<string, CpuCost[]>, name: string, cost: CpuCost): void {
   const parts = costs.get(name) ?? [];
   costs.set(name, parts);
   parts.push(cost);
 }
 
 /** Sets the CPU-µs per record, over all parts of each row. */
-export function noteCosts(figures: Figures, costs: ReadonlyMap<string, readonly Cost[]>): void {
+export function recordCpuCosts(figures: Measurements, costs: ReadonlyMap<string, readonly CpuCost[]>): void {
   for (const [name, each] of costs) {
     figures.set(name, (sumOf(each, ({ cpuSeconds }) => cpuSeconds) * 1e6) / sumOf(each, ({ records }) => records));
   }
@@ -134,7 +134,7 @@ export function noteCosts(figures: Figures, costs: ReadonlyMap<string, readonly 
  * Sets the highest cost divided by the lowest one before it, in the order of measurement; a decrease does not count. At
  * least 1.
  */
-export function noteRise(figures: Figures, name: string, among: RegExp): void {
+export function recordCostIncrease(figures: Measurements, name: string, among: RegExp): void {
   let least = Number.POSITIVE_INFINITY;
   let rise = 1;
   for (const [each, value] of figures) {
@@ -145,7 +145,7 @@ export function noteRise(figures: Figures, name: string, among: RegExp): void {
   figures.set(name, rise);
 }
 
-export function noteFlatness(figures: Figures, name: string, among: RegExp): void {
+export function recordCostSpread(figures: Measurements, name: string, among: RegExp): void {
   const values = [...figures].filter(([each]) => among.test(each)).map(([, value]) => value);
   figures.set(name, Math.max(...values) / Math.min(...values));
 }

@@ -9,26 +9,26 @@
 import assert from "node:assert/strict";
 import { kafkaTool } from "@samsa/interop-tests/targets";
 import {
-  addCost,
-  type Cost,
-  type Figures,
-  load,
-  noteCosts,
-  notePlainCost,
-  noteRise,
+  addCpuCost,
+  type CpuCost,
+  type Measurements,
+  measureBaselineCpu,
   onOneBroker,
   producerPerformance,
-  type Scale,
+  recordCostIncrease,
+  recordCpuCosts,
+  runLoad,
   topic,
-  warm,
+  type WorkloadSizes,
+  warmUpBroker,
 } from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
-import { countsInPasses, partitionsPerRequestMax } from "./over-partitions.ts";
+import { partitionCountSequence, partitionsPerRequestMax } from "./over-partitions.ts";
 import { fillPartitions, recordsIn } from "./raw-load.ts";
 
 interface Client {
   readonly produce: (broker: Broker, topic: string, records: number) => Promise<unknown>;
-  /** The client sends this many times `Scale.clientRecords`, because a run of half a second would be too short. */
+  /** The client sends this many times `WorkloadSizes.clientRecords`, because a run of half a second would be too short. */
   readonly shares: number;
 }
 
@@ -36,25 +36,25 @@ interface Client {
 const clients: Readonly<Record<string, Client>> = {
   javaOver: { produce: producerPerformance, shares: 1 },
   librdkafkaOver: {
-    produce: (broker, topic, records) => load("keyless", broker.setup.bootstrap, topic, records, 1000),
+    produce: (broker, topic, records) => runLoad("keyless", broker.setup.bootstrap, topic, records, 1000),
     shares: 5,
   },
 };
 
-export function measureClients(kind: Broker["kind"], scale: Scale): Promise<Figures> {
+export function measureClients(kind: Broker["kind"], scale: WorkloadSizes): Promise<Measurements> {
   return onOneBroker(kind, async (broker, figures) => {
-    await warm(broker, scale);
-    await notePlainCost(broker, scale, figures);
+    await warmUpBroker(broker, scale);
+    await measureBaselineCpu(broker, scale, figures);
     for (const count of scale.spreadPartitions) await filledTopic(broker, `over-${count}`, count);
-    const costs = new Map<string, Cost[]>();
-    for (const count of countsInPasses(scale.spreadPartitions)) {
+    const costs = new Map<string, CpuCost[]>();
+    for (const count of partitionCountSequence(scale.spreadPartitions)) {
       for (const [row, client] of Object.entries(clients)) {
-        addCost(costs, `${row}${count}`, await clientCost(broker, scale, client, count));
+        addCpuCost(costs, `${row}${count}`, await clientCost(broker, scale, client, count));
       }
     }
-    noteCosts(figures, costs);
-    noteRise(figures, "javaOverRise", /^javaOver\d/);
-    noteRise(figures, "librdkafkaOverRise", /^librdkafkaOver\d/);
+    recordCpuCosts(figures, costs);
+    recordCostIncrease(figures, "javaOverRise", /^javaOver\d/);
+    recordCostIncrease(figures, "librdkafkaOverRise", /^librdkafkaOver\d/);
   });
 }
 
@@ -74,10 +74,10 @@ async function filledTopic(broker: Broker, name: string, count: number): Promise
 /** Measures one pass. */
 async function clientCost(
   broker: Broker,
-  scale: Scale,
+  scale: WorkloadSizes,
   { produce, shares }: Client,
   partitions: number,
-): Promise<Cost> {
+): Promise<CpuCost> {
   const name = `over-${partitions}`;
   const written = () => recordsIn(broker.setup.bootstrap, [{ name, partitions }]);
   const share = scale.clientRecords * (broker.kind === "samsa" ? 3 : 1);

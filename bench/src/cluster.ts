@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { install } from "@samsa/interop-tests/install";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Figures, load, type Moved, sumOf } from "./broker-turn.ts";
+import { type Measurements, runLoad, sumOf, type Transferred } from "./broker-turn.ts";
 import { NodeCluster, nodeIds } from "./node-cluster.ts";
 import { PageCacheBallast } from "./page-cache-ballast.ts";
 import { median } from "./report.ts";
@@ -42,16 +42,16 @@ export async function runClusterBench(name: "quick" | "full"): Promise<void> {
   });
 }
 
-async function measure(kind: BrokerKind, size: Size): Promise<Figures> {
+async function measure(kind: BrokerKind, size: Size): Promise<Measurements> {
   await using cluster = await NodeCluster.start(kind);
-  const figures: Figures = new Map();
+  const figures: Measurements = new Map();
   await measureLoad(cluster, size, figures);
   await measureFailover(cluster, size.kills, figures);
   return figures;
 }
 
 /** Alternates between a node that does not lead the quorum and the one that does. */
-async function measureFailover(cluster: NodeCluster, kills: number, figures: Figures): Promise<void> {
+async function measureFailover(cluster: NodeCluster, kills: number, figures: Measurements): Promise<void> {
   const seconds: Record<"failover" | "failoverOfController", number[]> = { failover: [], failoverOfController: [] };
   let killed: { readonly id: number; readonly topic: string } | undefined;
   for (let kill = 0; kill < 2 * kills; kill++) {
@@ -65,7 +65,7 @@ async function measureFailover(cluster: NodeCluster, kills: number, figures: Fig
 }
 
 /** Each node leads one topic and follows the other two. */
-async function measureLoad(cluster: NodeCluster, size: Size, figures: Figures): Promise<void> {
+async function measureLoad(cluster: NodeCluster, size: Size, figures: Measurements): Promise<void> {
   const topicsLed = async (name: string): Promise<string[]> => {
     const topics = nodeIds.map((id) => `${name}-${id}`);
     for (const [at, topic] of topics.entries()) await cluster.createTopic(topic, nodeIds[at] ?? 0);
@@ -74,11 +74,11 @@ async function measureLoad(cluster: NodeCluster, size: Size, figures: Figures): 
   const produce = (topics: readonly string[], total: number) =>
     Promise.all(
       topics.map((topic) =>
-        load<Moved>("produce", cluster.bootstrap, topic, Math.floor(total / topics.length), recordBytes),
+        runLoad<Transferred>("produce", cluster.bootstrap, topic, Math.floor(total / topics.length), recordBytes),
       ),
     );
-  const consume = (topics: readonly string[], produced: readonly Moved[]) =>
-    Promise.all(topics.map((topic, at) => load("consume", cluster.bootstrap, topic, produced[at]?.records ?? 0)));
+  const consume = (topics: readonly string[], produced: readonly Transferred[]) =>
+    Promise.all(topics.map((topic, at) => runLoad("consume", cluster.bootstrap, topic, produced[at]?.records ?? 0)));
 
   const warm = await topicsLed("warm");
   await consume(warm, await produce(warm, size.warmBytes));

@@ -15,9 +15,9 @@ import { type ComparedLogs, cleanedOffsets, compareCleaned } from "@samsa/intero
 import { install } from "@samsa/interop-tests/install";
 import { fillingProperties, KeyedLoad, type KeyedLoadSize, keyedTopics } from "@samsa/interop-tests/keyed-load";
 import { type BrokerKind, type NodeSetup, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
-import type { Figures } from "./broker-turn.ts";
+import type { Measurements } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
-import { judge, markdown } from "./report.ts";
+import { compareWithLimits, markdown } from "./report.ts";
 import { compactionRows } from "./rows.ts";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -59,7 +59,7 @@ export async function runCompactionBench(name: "quick" | "full"): Promise<void> 
   install(["kafka"]);
   execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { stdio: "inherit" });
   const source = await fill(size);
-  const rounds: Map<BrokerKind, Figures>[] = [];
+  const rounds: Map<BrokerKind, Measurements>[] = [];
   let compared: ComparedLogs | undefined;
   try {
     for (let round = 1; round <= size.rounds; round++) {
@@ -95,7 +95,7 @@ async function fill(size: Size): Promise<NodeSetup> {
 }
 
 async function cleanByBoth(source: NodeSetup, round: number) {
-  const figures = new Map<BrokerKind, Figures>();
+  const figures = new Map<BrokerKind, Measurements>();
   const setups = new Map<BrokerKind, NodeSetup>();
   const order = round % 2 === 1 ? kinds : kinds.toReversed();
   try {
@@ -124,7 +124,7 @@ async function copyOf(source: NodeSetup): Promise<NodeSetup> {
   return setup;
 }
 
-async function clean(kind: BrokerKind, setup: NodeSetup): Promise<Figures> {
+async function clean(kind: BrokerKind, setup: NodeSetup): Promise<Measurements> {
   const broker = new Broker(kind, setup);
   try {
     await broker.ready();
@@ -166,8 +166,12 @@ function compareAll(kafka: NodeSetup, samsa: NodeSetup): ComparedLogs {
   return sum;
 }
 
-function report(name: "quick" | "full", rounds: readonly Map<BrokerKind, Figures>[], compared: ComparedLogs): void {
-  const results = judge(rounds, {}, compactionRows);
+function report(
+  name: "quick" | "full",
+  rounds: readonly Map<BrokerKind, Measurements>[],
+  compared: ComparedLogs,
+): void {
+  const results = compareWithLimits(rounds, {}, compactionRows);
   const table = markdown(results);
   const { batches, exact, horizons, empty, sizeInBytes } = compared;
   const same =

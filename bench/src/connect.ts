@@ -9,7 +9,7 @@ import { install } from "@samsa/interop-tests/install";
 import { PostgresServer } from "@samsa/interop-tests/postgres-server";
 import { onOneBroker } from "./broker-turn.ts";
 import { cpuSecondsOf } from "./cpu.ts";
-import { useOwnDirectory } from "./own-directory.ts";
+import { useTemporaryDirectory } from "./own-directory.ts";
 import { median } from "./report.ts";
 
 const sizes = {
@@ -28,7 +28,7 @@ export async function runConnectBench(name: keyof typeof sizes): Promise<void> {
   install(["debezium", "postgres-server"]);
   const server = await PostgresServer.start();
   // PostgreSQL has another user, who may not enter it.
-  useOwnDirectory();
+  useTemporaryDirectory();
   const measured: Record<Side, number[]> = { samsa: [], debezium: [] };
   try {
     await onOneBroker("apache-kafka", async ({ setup }) => {

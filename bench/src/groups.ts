@@ -4,7 +4,7 @@
  */
 import { install } from "@samsa/interop-tests/install";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Figures, onOneBroker, topic } from "./broker-turn.ts";
+import { type Measurements, onOneBroker, topic } from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
 import { commitLoad, consumerHeartbeatLoad, groupTopic, heartbeatLoad, runTransactions } from "./group-load.ts";
 import { groupRows } from "./rows.ts";
@@ -28,7 +28,7 @@ export async function runGroupsBench(name: "quick" | "full"): Promise<void> {
   );
 }
 
-async function coordinate(broker: Broker, size: Size, figures: Figures): Promise<void> {
+async function coordinate(broker: Broker, size: Size, figures: Measurements): Promise<void> {
   const { bootstrap } = broker.setup;
   await topic(broker, groupTopic);
   const { groups, requests, producers, transactions } = size;
@@ -45,7 +45,7 @@ async function note(
   name: string,
   count: number,
   work: (count: number) => Promise<void>,
-  figures: Figures,
+  figures: Measurements,
 ): Promise<void> {
   await work(Math.ceil(count / 3));
   const startedMs = performance.now();

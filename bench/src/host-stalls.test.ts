@@ -1,13 +1,13 @@
 /** Which attempt of a run counts if the machine stalls. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { stallMs, takesMax, undisturbed } from "./host-stalls.ts";
+import { attemptsMax, runWithoutStalls, stallMs } from "./host-stalls.ts";
 
 /** Runs the work with the given stall during each attempt. */
 async function takes(seenMs: readonly number[]) {
   let run = 0;
   let filled = 0;
-  const take = await undisturbed(async () => run++, {
+  const take = await runWithoutStalls(async () => run++, {
     before: () => filled++,
     witness: async (work) => ({ result: await work(), longestMs: seenMs[run - 1] ?? Number.NaN }),
   });
@@ -24,12 +24,12 @@ test("a benchmark run with a host stall is repeated", async () => {
 });
 
 test("the last benchmark run counts if the host stalls in every attempt", async () => {
-  const seen = new Array(takesMax).fill(stallMs + 1);
-  assert.deepEqual(await takes(seen), { result: takesMax - 1, retaken: takesMax - 1, longestMs: stallMs + 1 });
+  const seen = new Array(attemptsMax).fill(stallMs + 1);
+  assert.deepEqual(await takes(seen), { result: attemptsMax - 1, retaken: attemptsMax - 1, longestMs: stallMs + 1 });
 });
 
 test("the stall detector samples while the benchmark runs", async () => {
-  const { longestMs } = await undisturbed(() => new Promise((resolve) => setTimeout(resolve, 60)), {
+  const { longestMs } = await runWithoutStalls(() => new Promise((resolve) => setTimeout(resolve, 60)), {
     before: () => {},
   });
   assert(longestMs > 0);

@@ -13,12 +13,12 @@ const pageBytes = 4096;
 const touches = 256;
 /** Several times the longest access in a run without stalls. */
 export const stallMs = 2;
-export const takesMax = 4;
+export const attemptsMax = 4;
 
 /** Runs the work and returns the CPU milliseconds of the longest access during it. */
-export type Witness = <T>(work: () => Promise<T>) => Promise<{ readonly result: T; readonly longestMs: number }>;
+export type StallDetector = <T>(work: () => Promise<T>) => Promise<{ readonly result: T; readonly longestMs: number }>;
 
-export interface Take<T> {
+export interface BenchmarkAttempt<T> {
   readonly result: T;
   /** The number of discarded attempts before it. */
   readonly retaken: number;
@@ -30,17 +30,17 @@ export interface Take<T> {
 }
 
 /**
- * Repeats a run during which the machine stalled; the last of `takesMax` attempts counts in any case. `before` is
+ * Repeats a run during which the machine stalled; the last of `attemptsMax` attempts counts in any case. `before` is
  * called ahead of each.
  */
-export async function undisturbed<T>(
+export async function runWithoutStalls<T>(
   work: () => Promise<T>,
-  { before, witness = watched }: { readonly before: () => void; readonly witness?: Witness },
-): Promise<Take<T>> {
+  { before, witness = watched }: { readonly before: () => void; readonly witness?: StallDetector },
+): Promise<BenchmarkAttempt<T>> {
   for (let retaken = 0; ; retaken++) {
     before();
     const { result, longestMs } = await witness(work);
-    if (longestMs < stallMs || retaken === takesMax - 1) return { result, retaken, longestMs };
+    if (longestMs < stallMs || retaken === attemptsMax - 1) return { result, retaken, longestMs };
   }
 }
 

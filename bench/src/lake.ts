@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startKafkaWorker } from "@samsa/interop-tests/connect-workers";
 import { install, paths } from "@samsa/interop-tests/install";
-import { TablePlace } from "@samsa/interop-tests/table-place";
+import { TableFixture } from "@samsa/interop-tests/table-place";
 import { cpuSecondsOf, memoryMbOf } from "./cpu.ts";
 import { median } from "./report.ts";
 
@@ -33,7 +33,7 @@ interface Writer {
 export async function runLakeBench(name: keyof typeof sizes): Promise<void> {
   const size = sizes[name];
   install(["iceberg-sink"]);
-  await using place = await TablePlace.open();
+  await using place = await TableFixture.open();
   const samsa = await measure(place, await startSamsa(place), size);
   const sink = await measure(place, await startSink(place), size);
   const share = samsa.written / sink.written;
@@ -46,7 +46,7 @@ export async function runLakeBench(name: keyof typeof sizes): Promise<void> {
 }
 
 /** Returns the CPU-µs for a record until it is in the table, and until the writer is idle. */
-async function measure(place: TablePlace, writer: Writer, { rounds, records }: (typeof sizes)[keyof typeof sizes]) {
+async function measure(place: TableFixture, writer: Writer, { rounds, records }: (typeof sizes)[keyof typeof sizes]) {
   const [written, merged]: [number[], number[]] = [[], []];
   try {
     for (let round = 0; round <= rounds; round++) {
@@ -75,7 +75,7 @@ async function untilIdle(pid: number): Promise<void> {
 }
 
 /** Orders of about 120 bytes. */
-async function send({ kafka }: TablePlace, topic: string, first: number, count: number): Promise<void> {
+async function send({ kafka }: TableFixture, topic: string, first: number, count: number): Promise<void> {
   const producer = kafka.producer();
   for (let next = first; next < first + count; next += sentAtOnce) {
     const sent = Array.from({ length: sentAtOnce }, (_, index) => {
@@ -94,7 +94,7 @@ async function send({ kafka }: TablePlace, topic: string, first: number, count: 
   await producer.close();
 }
 
-async function startSamsa(place: TablePlace): Promise<Writer> {
+async function startSamsa(place: TableFixture): Promise<Writer> {
   const topic = "orders";
   await place.topics("create", topic, "--table");
   return {
@@ -107,7 +107,7 @@ async function startSamsa(place: TablePlace): Promise<Writer> {
   };
 }
 
-async function startSink({ kafka, setup }: TablePlace): Promise<Writer> {
+async function startSink({ kafka, setup }: TableFixture): Promise<Writer> {
   const topic = "orders-for-sink";
   await kafka.admin().topics.create([{ name: topic }, { name: "control-iceberg" }]);
   const worker = await startKafkaWorker(setup, "sink", { connectorLibs: paths.icebergSinkLibs, isMeasured: true });

@@ -8,7 +8,7 @@ import { createTopics } from "@samsa/interop-tests/admin";
 import { type Daemon, startDaemon } from "@samsa/interop-tests/processes";
 import { removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { crc32c } from "@samsa/protocol/records";
-import type { Figures } from "./broker-turn.ts";
+import type { Measurements } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
 import { cpuSecondsOf } from "./cpu.ts";
 import { batchesFrame, FrameSender, fetchFrame } from "./raw-load.ts";
@@ -67,11 +67,11 @@ function checksumRate(): number {
   return (checksums * checksumBytes) / 1e6 / (performance.now() - startedMs);
 }
 
-export async function measureLimitsOfSamsa(scale: LimitsScale): Promise<Figures> {
+export async function measureLimitsOfSamsa(scale: LimitsScale): Promise<Measurements> {
   const setup = await setUpNode({ formatBy: "samsa" });
   const broker = new Broker("samsa", setup);
   const subject: Subject = { address: setup.bootstrap, cpuSeconds: () => broker.cpuSeconds() };
-  const figures: Figures = new Map([["checksumRate", checksumRate()]]);
+  const figures: Measurements = new Map([["checksumRate", checksumRate()]]);
   try {
     await broker.ready();
     await createTopics(
@@ -98,10 +98,10 @@ export async function measureLimitsOfSamsa(scale: LimitsScale): Promise<Figures>
   return figures;
 }
 
-export async function measureLimitsOfBareLoop(scale: LimitsScale): Promise<Figures> {
+export async function measureLimitsOfBareLoop(scale: LimitsScale): Promise<Measurements> {
   const setup = await setUpNode({ formatBy: "samsa" });
   const file = join(setup.directory, "bare");
-  const figures: Figures = new Map();
+  const figures: Measurements = new Map();
   try {
     const frame = batchesFrame("large", large);
     const count = Math.ceil(scale.receivedBytes / frame.length);

@@ -20,7 +20,7 @@
  *   npm run bench -- codec            our codecs against other npm clients'
  *   npm run bench -- import           what importing `samsa` and startNode() cost
  */
-import { useOwnDirectory } from "./own-directory.ts";
+import { useTemporaryDirectory } from "./own-directory.ts";
 
 const [name = "side-by-side", ...words] = process.argv.slice(2);
 
@@ -37,50 +37,50 @@ switch (name) {
   }
   case "compaction": {
     const { runCompactionBench } = await import("./compaction.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runCompactionBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "groups": {
     const { runGroupsBench } = await import("./groups.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runGroupsBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "share": {
     const { runShareBench } = await import("./share.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runShareBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "cluster": {
     const { runClusterBench } = await import("./cluster.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runClusterBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "security": {
     const { runSecurityBench } = await import("./security.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runSecurityBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "client": {
     const { runClientBench } = await import("./client.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runClientBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "search": {
     const { runSearchBench } = await import("./search.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runSearchBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "streams":
   case "sql": {
     const { runStreamsBench } = await import("./streams.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runStreamsBench(name, words.includes("quick") ? "quick" : "full");
     break;
   }
@@ -91,19 +91,19 @@ switch (name) {
   }
   case "tiered": {
     const { runTieredBench } = await import("./tiered.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runTieredBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "lake": {
     const { runLakeBench } = await import("./lake.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runLakeBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "web": {
     const { runWebBench } = await import("./web.ts");
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runWebBench(words.includes("quick") ? "quick" : "full");
     break;
   }
@@ -114,7 +114,7 @@ switch (name) {
       console.error(`side-by-side takes: quick, rounds=N, ${groupNames.join(", ")}`);
       process.exit(2);
     }
-    useOwnDirectory();
+    useTemporaryDirectory();
     await runSideBySide(options);
     break;
   }

@@ -16,7 +16,7 @@ const samples = 21;
  * Returns the nanoseconds for reading a cache line that was last used `idleMs` before, while this core only read the
  * clock; each address depends on the previous line.
  */
-export function lineNsAfter(idleMs: number): number {
+export function cacheLineReadNs(idleMs: number): number {
   const memory = chain();
   // Compiles the code that follows the chain.
   for (let time = 0; time < samples * 10; time++) follow(memory);
@@ -54,7 +54,7 @@ function follow(memory: Int32Array): void {
 /**
  * Returns the fraction of the requested CPU time that the host has stolen since a reading of `coreTimes`, from 0 to 1.
  */
-export function stolenSince(before: CoreTimes): number {
+export function stolenCpuFraction(before: CoreTimes): number {
   const now = coreTimes();
   const stolen = now.stolen - before.stolen;
   return stolen / (now.used - before.used + stolen);

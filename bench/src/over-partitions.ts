@@ -1,6 +1,15 @@
 /** Measures the broker's CPU per record over a growing number of partitions. */
 import assert from "node:assert/strict";
-import { addCost, type Cost, type Figures, noteCosts, noteFlatness, type Scale, sumOf, topic } from "./broker-turn.ts";
+import {
+  addCpuCost,
+  type CpuCost,
+  type Measurements,
+  recordCostSpread,
+  recordCpuCosts,
+  sumOf,
+  topic,
+  type WorkloadSizes,
+} from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
 import { fillPartitions, produceSpread, recordsIn, type SpreadTopic } from "./raw-load.ts";
 import { producePaced, SessionConsumer } from "./session-load.ts";
@@ -13,7 +22,7 @@ interface SpreadShape {
   /** The prefix of its rows' names. */
   readonly name: "spread" | "fullSpread";
   readonly recordsPerBatch: number;
-  /** The fraction of `Scale.spreadRequests`: larger requests need fewer for the same CPU. */
+  /** The fraction of `WorkloadSizes.spreadRequests`: larger requests need fewer for the same CPU. */
   readonly share: number;
 }
 
@@ -34,11 +43,15 @@ const spreadShapes: readonly SpreadShape[] = [
 const spreadPasses = 3;
 
 /** The partition counts in the order of all passes. */
-export function countsInPasses(counts: readonly number[]): number[] {
+export function partitionCountSequence(counts: readonly number[]): number[] {
   return Array.from({ length: spreadPasses }, (_, pass) => (pass % 2 === 0 ? counts : counts.toReversed())).flat();
 }
 
-export async function spreadWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+export async function measureProduceOverPartitions(
+  broker: Broker,
+  scale: WorkloadSizes,
+  figures: Measurements,
+): Promise<void> {
   // Requests with and without a shared write, so that the first count has no disadvantage.
   for (const partitions of [1, 100]) {
     const topics = await filledTopics(broker, `spread-warm-${partitions}`, partitions);
@@ -47,18 +60,18 @@ export async function spreadWork(broker: Broker, scale: Scale, figures: Figures)
     }
   }
   const topicsOf = new Map<number, SpreadTopic[]>();
-  const costs = new Map<string, Cost[]>();
-  for (const count of countsInPasses(scale.spreadPartitions)) {
+  const costs = new Map<string, CpuCost[]>();
+  for (const count of partitionCountSequence(scale.spreadPartitions)) {
     const topics = topicsOf.get(count) ?? (await filledTopics(broker, `spread-${count}`, count));
     topicsOf.set(count, topics);
     for (const shape of spreadShapes) {
-      addCost(costs, `${shape.name}${count}`, await spreadCost(broker, scale, shape, topics));
+      addCpuCost(costs, `${shape.name}${count}`, await spreadCost(broker, scale, shape, topics));
     }
   }
-  noteCosts(figures, costs);
-  noteFlatness(figures, "spreadFlat", /^spread\d/);
-  noteFlatness(figures, "spreadUnshared", /^spread\d{3}/);
-  noteFlatness(figures, "fullSpreadFlat", /^fullSpread\d/);
+  recordCpuCosts(figures, costs);
+  recordCostSpread(figures, "spreadFlat", /^spread\d/);
+  recordCostSpread(figures, "spreadUnshared", /^spread\d{3}/);
+  recordCostSpread(figures, "fullSpreadFlat", /^fullSpread\d/);
 }
 
 /** Creates this many partitions in total, each with one record. */
@@ -77,10 +90,10 @@ async function filledTopics(broker: Broker, name: string, count: number): Promis
 /** Measures one pass. */
 async function spreadCost(
   broker: Broker,
-  scale: Scale,
+  scale: WorkloadSizes,
   { recordsPerBatch, share }: SpreadShape,
   topics: readonly SpreadTopic[],
-): Promise<Cost> {
+): Promise<CpuCost> {
   const { bootstrap } = broker.setup;
   const count = sumOf(topics, ({ partitions }) => partitions);
   const requests = Math.round((scale.spreadRequests * share) / spreadPasses);
@@ -99,7 +112,11 @@ const consumedPerSecond = 1000;
  * One consumer at the end of a growing number of partitions: the broker's CPU for each record that is produced and
  * consumed.
  */
-export async function consumedWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+export async function measureConsumeOverPartitions(
+  broker: Broker,
+  scale: WorkloadSizes,
+  figures: Measurements,
+): Promise<void> {
   const { bootstrap } = broker.setup;
   for (const partitions of scale.consumedPartitions) {
     const name = `consumed-${partitions}`;

@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** Makes it the temporary directory of this process and its child processes. */
-export function useOwnDirectory(): void {
+export function useTemporaryDirectory(): void {
   const directory = mkdtempSync(join(tmpdir(), "samsa-bench-"));
   process.env.TMPDIR = directory;
   // A broker that was just killed may still create a file.

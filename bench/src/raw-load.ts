@@ -210,18 +210,18 @@ export function singleRecordFrame(topic: string, partition: number): Buffer {
   return produceFrame(topic, [partition], batch(1, 100));
 }
 
-export interface SessionPlace {
+export interface FetchSessionPosition {
   readonly sessionId: number;
   readonly sessionEpoch: number;
 }
 
-const sessionless: SessionPlace = { sessionId: 0, sessionEpoch: -1 };
+const sessionless: FetchSessionPosition = { sessionId: 0, sessionEpoch: -1 };
 
 /** Reads partition 0 from `offset` on, and waits up to half a minute for records. */
 export function fetchFrame(
   topic: string,
   offset: number,
-  session: SessionPlace = sessionless,
+  session: FetchSessionPosition = sessionless,
   partitionMaxBytes?: number,
 ): Buffer {
   const message = fetchOf(topic, [[0, offset]], { ...session, maxWaitMs: 30_000 }, partitionMaxBytes);
@@ -232,7 +232,7 @@ export function fetchFrame(
 export function fetchOf(
   topic: string,
   offsets: Iterable<readonly [partition: number, fetchOffset: number]>,
-  options: SessionPlace & { readonly maxWaitMs: number },
+  options: FetchSessionPosition & { readonly maxWaitMs: number },
   partitionMaxBytes = 1_000_000,
 ) {
   const partitions = Array.from(offsets, ([partition, fetchOffset]) => ({
@@ -288,7 +288,7 @@ export async function metadataMs(bootstrap: string): Promise<number> {
 }
 
 /** The topics for `checkRefusals`, which checks that invalid requests are refused with the right error under load. */
-export const refusalTopics = [
+export const invalidRequestTopics = [
   { name: "refuse-plain" },
   { name: "refuse-compacted", configs: { "cleanup.policy": "compact" } },
   { name: "refuse-late", configs: { "message.timestamp.after.max.ms": "60000" } },

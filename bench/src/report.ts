@@ -7,13 +7,13 @@ import { type Row, rows } from "./rows.ts";
 export type Rounds = readonly ReadonlyMap<string, ReadonlyMap<string, number>>[];
 
 /** The broker or library that Samsa is compared with: its key in the rounds, and its name. */
-export interface Rival {
+export interface Baseline {
   readonly key: string;
   readonly title: string;
 }
 
-export const apacheKafka: Rival = { key: "apache-kafka", title: "Apache Kafka 4.3.1" };
-export const bareLoop: Rival = { key: "bare-loop", title: "a bare Node loop" };
+export const apacheKafka: Baseline = { key: "apache-kafka", title: "Apache Kafka 4.3.1" };
+export const bareLoop: Baseline = { key: "bare-loop", title: "a bare Node loop" };
 
 export interface Result {
   readonly name: string;
@@ -43,11 +43,11 @@ function measured(values: readonly number[]): number[] {
   return values.filter((value) => !Number.isNaN(value));
 }
 
-export function judge(
+export function compareWithLimits(
   rounds: Rounds,
   words: Readonly<Record<string, string>>,
   judged: Readonly<Record<string, Row>> = rows,
-  rival: Rival = apacheKafka,
+  rival: Baseline = apacheKafka,
 ): Result[] {
   const results: Result[] = [];
   for (const [name, row] of Object.entries(judged)) {
@@ -86,7 +86,7 @@ function boundText({ row }: Result): string {
   return `| ${sign} ${bound.needed} ${unit} | ${bound.aim} ${unit} |`;
 }
 
-export function markdown(results: readonly Result[], rival: Rival = apacheKafka): string {
+export function markdown(results: readonly Result[], rival: Baseline = apacheKafka): string {
   const verdictText = { aim: "aim reached", needed: "reached", missed: "**missed**", "": "" };
   const lines = results.map((result) => {
     const { row, work, samsa, kafka, ratio, ratioMin, ratioMax, verdict } = result;

@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { apacheKafka, bareLoop, judge, markdown, type Result, type Rival, svg } from "./report.ts";
+import { apacheKafka, type Baseline, bareLoop, compareWithLimits, markdown, type Result, svg } from "./report.ts";
 import { limitRows, rows } from "./rows.ts";
 
 const directory = join(import.meta.dirname, "..", "results");
@@ -17,7 +17,7 @@ export interface GroupResults {
   readonly isVoid: boolean;
   /** The texts that replace `{a}` and `{b}` in rows. */
   readonly words: Readonly<Record<string, string>>;
-  /** The key of the `Rival` that Samsa was compared with. */
+  /** The key of the `Baseline` that Samsa was compared with. */
   readonly rival: string;
   /** The results of each round that counts, by broker and row. */
   readonly rounds: readonly Readonly<Record<string, Readonly<Record<string, number>>>>[];
@@ -25,14 +25,14 @@ export interface GroupResults {
 
 export type Results = Readonly<Record<string, GroupResults>>;
 
-export const rivalOf = ({ rival }: GroupResults): Rival => (rival === bareLoop.key ? bareLoop : apacheKafka);
+export const baselineOf = ({ rival }: GroupResults): Baseline => (rival === bareLoop.key ? bareLoop : apacheKafka);
 
-export function judgeGroup(group: GroupResults): Result[] {
+export function compareGroupWithLimits(group: GroupResults): Result[] {
   const { rounds, words } = group;
   const figuresOf = (round: GroupResults["rounds"][number]) =>
     new Map(Object.entries(round).map(([kind, figures]) => [kind, new Map(Object.entries(figures))]));
-  const rival = rivalOf(group);
-  return judge(rounds.map(figuresOf), words, rival === bareLoop ? limitRows : rows, rival);
+  const rival = baselineOf(group);
+  return compareWithLimits(rounds.map(figuresOf), words, rival === bareLoop ? limitRows : rows, rival);
 }
 
 export function readResults(): Results {
@@ -44,9 +44,9 @@ export function writeResults(results: Results, order: readonly string[]): void {
   writeFileSync(resultsFile, `${JSON.stringify(results, undefined, 1)}\n`);
   const groups = order.flatMap((name) => {
     const group = results[name];
-    return group === undefined ? [] : [{ name, group, judged: judgeGroup(group) }];
+    return group === undefined ? [] : [{ name, group, judged: compareGroupWithLimits(group) }];
   });
-  const all: Result[] = groups.flatMap(({ group, judged }) => (rivalOf(group) === apacheKafka ? judged : []));
+  const all: Result[] = groups.flatMap(({ group, judged }) => (baselineOf(group) === apacheKafka ? judged : []));
   writeFileSync(join(directory, "side-by-side.svg"), svg(all, groups[0]?.group.caption ?? ""));
   const sections = groups.flatMap(({ name, group, judged }) => [
     "",
@@ -54,7 +54,7 @@ export function writeResults(results: Results, order: readonly string[]): void {
     "",
     group.caption,
     "",
-    markdown(judged, rivalOf(group)),
+    markdown(judged, baselineOf(group)),
   ]);
   const head = [
     "# Side by side with Apache Kafka 4.3.1",

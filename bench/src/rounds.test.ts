@@ -1,12 +1,12 @@
 /** Which rounds count if some are void. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { takeRounds } from "./rounds.ts";
+import { runRounds } from "./rounds.ts";
 
 /** Letters stand for rounds in their order, lower case for noisy ones. */
 async function rounds(wanted: number, letters: string) {
   const told: [round: number, quiet: number][] = [];
-  const { taken, isVoid, counting } = await takeRounds({
+  const { taken, isVoid, counting } = await runRounds({
     wanted,
     take: async (round, quiet) => {
       told.push([round, quiet]);

@@ -21,7 +21,7 @@ export interface RoundOptions<T> {
   readonly isNoisy: (round: T) => boolean;
 }
 
-export async function takeRounds<T>({ wanted, take, isNoisy }: RoundOptions<T>): Promise<Rounds<T>> {
+export async function runRounds<T>({ wanted, take, isNoisy }: RoundOptions<T>): Promise<Rounds<T>> {
   const all: T[] = [];
   const quiet: T[] = [];
   while (quiet.length < wanted && all.length < takesPerRound * wanted) {

@@ -9,7 +9,7 @@ import { install } from "@samsa/interop-tests/install";
 import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { makeCertificate } from "../../packages/samsa/src/security/make-certificate.ts";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Figures, load, type Moved, topic } from "./broker-turn.ts";
+import { type Measurements, runLoad, type Transferred, topic } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
 import { securityRows } from "./rows.ts";
 
@@ -45,7 +45,7 @@ async function measure(
   kind: BrokerKind,
   certificate: CertificateFiles,
   { warmBytes, bytes }: { readonly warmBytes: number; readonly bytes: number },
-): Promise<Figures> {
+): Promise<Measurements> {
   const [open, encrypted, controller] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   const clients = `PLAINTEXT://${open},SSL://${encrypted}`;
   const properties = {
@@ -60,13 +60,13 @@ async function measure(
   const setup = { ...(await setUpNode({ formatBy: kind, properties })), bootstrap: String(open) };
   const broker = new Broker(kind, setup);
   const settings = ["security.protocol=ssl", `ssl.ca.location=${certificate.authority}`];
-  const moveAll = async (name: string, size: number): Promise<Figures> => {
+  const moveAll = async (name: string, size: number): Promise<Measurements> => {
     await topic(broker, name);
     const [produced, produceCpu] = await broker.cpuOf(() =>
-      load<Moved>("produce", String(encrypted), name, size, recordBytes, ...settings),
+      runLoad<Transferred>("produce", String(encrypted), name, size, recordBytes, ...settings),
     );
     const [fetched, fetchCpu] = await broker.cpuOf(() =>
-      load<Moved>("consume", String(encrypted), name, produced.records, ...settings),
+      runLoad<Transferred>("consume", String(encrypted), name, produced.records, ...settings),
     );
     return new Map([
       ["encryptedProduceCpu", produceCpu / (produced.bytes / 1e9)],

@@ -6,7 +6,7 @@ import { alterGroup } from "@samsa/interop-tests/admin";
 import { install } from "@samsa/interop-tests/install";
 import { kafkaTool } from "@samsa/interop-tests/targets";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Figures, load, onOneBroker, topic } from "./broker-turn.ts";
+import { type Measurements, onOneBroker, runLoad, topic } from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
 import { shareRows } from "./rows.ts";
 
@@ -22,9 +22,9 @@ export async function runShareBench(name: keyof typeof sizes): Promise<void> {
   );
 }
 
-async function share(broker: Broker, records: number, figures: Figures): Promise<void> {
+async function share(broker: Broker, records: number, figures: Measurements): Promise<void> {
   await topic(broker, "shared");
-  await load("produce", broker.setup.bootstrap, "shared", records * recordBytes, recordBytes);
+  await runLoad("produce", broker.setup.bootstrap, "shared", records * recordBytes, recordBytes);
   await consume(broker, "warm", Math.ceil(records / 3));
   const startedMs = performance.now();
   const [, cpuSeconds] = await broker.cpuOf(() => consume(broker, "counted", records));

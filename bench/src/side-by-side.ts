@@ -12,21 +12,28 @@ import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { install } from "@samsa/interop-tests/install";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
-import type { Figures, Scale } from "./broker-turn.ts";
+import type { Measurements, WorkloadSizes } from "./broker-turn.ts";
 import { measureClients } from "./clients-over-partitions.ts";
 import { type LimitsScale, measureLimitsOfBareLoop, measureLimitsOfSamsa } from "./limits.ts";
-import { coreTimes, lineNsAfter, stolenSince } from "./neighbours.ts";
+import { cacheLineReadNs, coreTimes, stolenCpuFraction } from "./neighbours.ts";
 import { PageCacheBallast } from "./page-cache-ballast.ts";
 import { apacheKafka, bareLoop, markdown } from "./report.ts";
-import { type GroupResults, judgeGroup, readResults, rivalOf, writeResults } from "./results.ts";
-import { takeRounds } from "./rounds.ts";
+import { baselineOf, compareGroupWithLimits, type GroupResults, readResults, writeResults } from "./results.ts";
+import { runRounds } from "./rounds.ts";
 import { measureThroughput } from "./throughput.ts";
-import { measureDepth, measureGrowth, measureLatency, measureLoad, measurePartitions, measureTopics } from "./works.ts";
+import {
+  measureGrowth,
+  measureLatency,
+  measureLoad,
+  measureLongLog,
+  measurePartitions,
+  measureTopics,
+} from "./works.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 const noisyCpuPerGb = 3.5;
 
-const full: Scale & LimitsScale = {
+const full: WorkloadSizes & LimitsScale = {
   warmBytes: 5_000_000_000,
   produceBytes: 2_000_000_000,
   singleRequests: 50_000,
@@ -49,7 +56,7 @@ const full: Scale & LimitsScale = {
 };
 
 /** For a quick look in a few minutes: one round with less load, and with Kafka only partly warmed up. */
-const quick: Scale & LimitsScale = {
+const quick: WorkloadSizes & LimitsScale = {
   warmBytes: 800_000_000,
   produceBytes: 300_000_000,
   singleRequests: 10_000,
@@ -71,11 +78,11 @@ const quick: Scale & LimitsScale = {
   requests: 10_000,
 };
 
-type Measure = (scale: Scale & LimitsScale, ballast: PageCacheBallast) => Promise<Figures>;
+type Measure = (scale: WorkloadSizes & LimitsScale, ballast: PageCacheBallast) => Promise<Measurements>;
 
 /** Both brokers with the same workload. */
 function beside(
-  measure: (kind: BrokerKind, ...given: Parameters<Measure>) => Promise<Figures>,
+  measure: (kind: BrokerKind, ...given: Parameters<Measure>) => Promise<Measurements>,
 ): Record<string, Measure> {
   return {
     samsa: (...given) => measure("samsa", ...given),
@@ -94,7 +101,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, Measure>>>> = {
   load: beside(measureLoad),
   latency: beside(measureLatency),
   limits: { samsa: measureLimitsOfSamsa, [bareLoop.key]: measureLimitsOfBareLoop },
-  depth: beside(measureDepth),
+  depth: beside(measureLongLog),
   growth: beside(measureGrowth),
   clients: beside(measureClients),
 };
@@ -134,9 +141,9 @@ export async function runSideBySide(options: SideBySideOptions): Promise<void> {
     if (size === "full") writeResults({ ...readResults(), ...measured }, groupNames);
   }
   for (const [name, group] of Object.entries(measured)) {
-    console.log(`\n${name}: ${group.caption}\n\n${markdown(judgeGroup(group), rivalOf(group))}`);
+    console.log(`\n${name}: ${group.caption}\n\n${markdown(compareGroupWithLimits(group), baselineOf(group))}`);
   }
-  const results = Object.values(measured).flatMap(judgeGroup);
+  const results = Object.values(measured).flatMap(compareGroupWithLimits);
   const missed = results.filter(({ verdict }) => verdict === "missed");
   for (const { work, row } of missed) console.log(`missed: ${work} (${row.unit})`);
   const isNoisy = Object.values(measured).some(({ isVoid }) => isVoid);
@@ -152,7 +159,7 @@ async function measureGroup(
   const measures = Object.entries(groups[name] ?? {});
   const scale = size === "quick" ? quick : full;
   const startedMs = performance.now();
-  const { taken, isVoid, counting } = await takeRounds({
+  const { taken, isVoid, counting } = await runRounds({
     wanted: rounds,
     isNoisy,
     take: async (round, quiet) => {
@@ -182,14 +189,14 @@ async function measureGroup(
 }
 
 /** The results of a broker's turn, after measurements of the machine. */
-async function withNeighbours(measure: () => Promise<Figures>): Promise<Figures> {
+async function withNeighbours(measure: () => Promise<Measurements>): Promise<Measurements> {
   const machine: [string, number][] = [
-    ["lineAfter1Ms", lineNsAfter(1)],
-    ["lineAfter10Ms", lineNsAfter(10)],
+    ["lineAfter1Ms", cacheLineReadNs(1)],
+    ["lineAfter10Ms", cacheLineReadNs(10)],
   ];
   const before = coreTimes();
   const figures = await measure();
-  return new Map([...machine, ["stolen", stolenSince(before) * 100], ...figures]);
+  return new Map([...machine, ["stolen", stolenCpuFraction(before) * 100], ...figures]);
 }
 
 /** Groups without a plain produce cannot detect noise. */

@@ -5,7 +5,15 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
-import { type Figures, load, type Moved, onOneBroker, type Scale, topic, warm } from "./broker-turn.ts";
+import {
+  type Measurements,
+  onOneBroker,
+  runLoad,
+  type Transferred,
+  topic,
+  type WorkloadSizes,
+  warmUpBroker,
+} from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
 import { evictDirectory } from "./cold-files.ts";
 import type { PageCacheBallast } from "./page-cache-ballast.ts";
@@ -29,9 +37,13 @@ interface PreparedTopic {
   readonly batchRecords: number;
 }
 
-export function measureThroughput(kind: BrokerKind, scale: Scale, ballast: PageCacheBallast): Promise<Figures> {
+export function measureThroughput(
+  kind: BrokerKind,
+  scale: WorkloadSizes,
+  ballast: PageCacheBallast,
+): Promise<Measurements> {
   return onOneBroker(kind, async (broker, figures) => {
-    await warm(broker, scale);
+    await warmUpBroker(broker, scale);
     let last: PreparedTopic | undefined;
     for (const [size, records] of Object.entries(batchRecords)) {
       ballast.fill();
@@ -95,20 +107,25 @@ async function readingCost(broker: Broker, count: number, read: () => Promise<nu
   return cpu / (bytes / 1e9);
 }
 
-async function librdkafkaWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+async function librdkafkaWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   const { bootstrap } = broker.setup;
   await topic(broker, "six", {}, consumedPartitions);
   const records = scale.produceBytes / 2000;
-  const [, cpu] = await broker.cpuOf(() => load("keyless", bootstrap, "six", records, 1000));
+  const [, cpu] = await broker.cpuOf(() => runLoad("keyless", bootstrap, "six", records, 1000));
   figures.set("produceSixCpu", cpu / (records / 1e6));
   const read = async () =>
-    (await load<Moved>("consume_partitions", bootstrap, "six", consumedPartitions, records)).bytes;
+    (await runLoad<Transferred>("consume_partitions", bootstrap, "six", consumedPartitions, records)).bytes;
   figures.set("fetchSixCpu", await readingCost(broker, readings.librdkafka, read));
 }
 
-async function coldReaderWork(broker: Broker, cold: PreparedTopic, scale: Scale, figures: Figures): Promise<void> {
+async function coldReaderWork(
+  broker: Broker,
+  cold: PreparedTopic,
+  scale: WorkloadSizes,
+  figures: Measurements,
+): Promise<void> {
   await topic(broker, "latency");
-  const latency = () => load<Latency>("latency", broker.setup.bootstrap, "latency", 1000, scale.tailSeconds);
+  const latency = () => runLoad<Latency>("latency", broker.setup.bootstrap, "latency", 1000, scale.tailSeconds);
   await latency();
   const directory = join(broker.setup.logDirectory, `${cold.name}-0`);
   await evictDirectory(directory);

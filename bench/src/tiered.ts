@@ -13,7 +13,7 @@ import { install } from "@samsa/interop-tests/install";
 import { type BrokerKind, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { tieredProperties } from "@samsa/interop-tests/tiered-properties";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Figures, load, type Moved, topic } from "./broker-turn.ts";
+import { type Measurements, runLoad, type Transferred, topic } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
 import { tieredRows } from "./rows.ts";
 import type { Latency } from "./works.ts";
@@ -39,7 +39,7 @@ interface Size {
   readonly seconds: number;
 }
 
-async function measure(kind: BrokerKind, { bytes, seconds }: Size): Promise<Figures> {
+async function measure(kind: BrokerKind, { bytes, seconds }: Size): Promise<Measurements> {
   const folder = mkdtempSync(join(tmpdir(), "samsa-tiered-"));
   const setup = await setUpNode({ formatBy: kind, properties: tieredProperties(folder) });
   const broker = new Broker(kind, setup);
@@ -50,7 +50,7 @@ async function measure(kind: BrokerKind, { bytes, seconds }: Size): Promise<Figu
     const { copied, read, copyCpu, readCpu } = await copyAndRead(broker, kafka, "counted", bytes);
     const records = copied / recordBytes;
     await topic(broker, "local", { "segment.bytes": String(segmentBytes) });
-    await load("produce", setup.bootstrap, "local", copied, recordBytes);
+    await runLoad("produce", setup.bootstrap, "local", copied, recordBytes);
     const readersOfDisk = await latencyBesideReaders(broker, "local", records, seconds);
     const readersOfStore = await latencyBesideReaders(broker, "counted", records, seconds);
     return new Map([
@@ -79,7 +79,7 @@ async function copyAndRead(broker: Broker, kafka: Kafka, name: string, bytes: nu
     "remote.log.copy.disable": "true",
     "segment.bytes": String(segmentBytes),
   });
-  const produced = await load<Moved>("produce", bootstrap, name, Math.floor(bytes), recordBytes);
+  const produced = await runLoad<Transferred>("produce", bootstrap, name, Math.floor(bytes), recordBytes);
   // The active segment is never copied, and a record may be up to a batch away from its end.
   const toCopy = produced.records - Math.ceil((2 * segmentBytes) / recordBytes);
   const [, copyCpu] = await broker.cpuOf(async () => {
@@ -89,7 +89,7 @@ async function copyAndRead(broker: Broker, kafka: Kafka, name: string, bytes: nu
   const copied = (await offset("latest-tiered")) + 1;
   await alterTopics(bootstrap, [name], { "local.retention.bytes": "1" });
   while ((await offset("earliest-local")) < copied) await sleep(pollMs);
-  const [read, readCpu] = await broker.cpuOf(() => load<Moved>("consume", bootstrap, name, copied));
+  const [read, readCpu] = await broker.cpuOf(() => runLoad<Transferred>("consume", bootstrap, name, copied));
   return { copied: copied * recordBytes, read: read.bytes, copyCpu, readCpu };
 }
 
@@ -98,12 +98,12 @@ async function latencyBesideReaders(broker: Broker, read: string, records: numbe
   const newest = `newest-beside-${read}`;
   await topic(broker, newest);
   const { count, megabytesPerSecond } = readers;
-  const reading = load<{ readonly least: number }>(
+  const reading = runLoad<{ readonly least: number }>(
     "readers",
     ...[bootstrap, read, records, count, megabytesPerSecond, seconds + readersAheadSeconds],
   );
   const [{ p99Ms }, { least }] = await Promise.all([
-    load<Latency>("latency", bootstrap, newest, latencyRate, seconds),
+    runLoad<Latency>("latency", bootstrap, newest, latencyRate, seconds),
     reading,
   ]);
   if (least === 0) throw new Error(`a reader of ${read} has read nothing`);

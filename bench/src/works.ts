@@ -3,30 +3,30 @@ import assert from "node:assert/strict";
 import { createTopics } from "@samsa/interop-tests/admin";
 import { type BrokerKind, setUpNode } from "@samsa/interop-tests/targets";
 import {
-  type Figures,
-  load,
-  type Moved,
-  noteFlatness,
-  notePlainCost,
+  type Measurements,
+  measureBaselineCpu,
   onOneBroker,
   producerPerformance,
-  type Scale,
+  recordCostSpread,
+  runLoad,
   sumOf,
+  type Transferred,
   topic,
-  warm,
+  type WorkloadSizes,
+  warmUpBroker,
 } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
 import { assertStartedCold, makeProgramCold } from "./cold-files.ts";
-import { undisturbed } from "./host-stalls.ts";
-import { consumedWork, spreadWork } from "./over-partitions.ts";
+import { runWithoutStalls } from "./host-stalls.ts";
+import { measureConsumeOverPartitions, measureProduceOverPartitions } from "./over-partitions.ts";
 import type { PageCacheBallast } from "./page-cache-ballast.ts";
 import {
   checkRefusals,
   fetchFrom,
   fillPartitions,
+  invalidRequestTopics,
   metadataMs,
   recordsIn,
-  refusalTopics,
   singleRecordFrame,
 } from "./raw-load.ts";
 
@@ -34,11 +34,11 @@ import {
  * Throughput and many connections, on one broker from its start to its end. The ballast is filled before each, because
  * a turn takes minutes.
  */
-export function measureLoad(kind: BrokerKind, scale: Scale, ballast: PageCacheBallast): Promise<Figures> {
+export function measureLoad(kind: BrokerKind, scale: WorkloadSizes, ballast: PageCacheBallast): Promise<Measurements> {
   return onOneBroker(kind, async (broker, figures) => {
     const fill = (): void => ballast.fill();
-    await createTopics(broker.setup.bootstrap, refusalTopics);
-    await warm(broker, scale);
+    await createTopics(broker.setup.bootstrap, invalidRequestTopics);
+    await warmUpBroker(broker, scale);
     fill();
     await produceWork(broker, scale, figures);
     for (const work of [
@@ -59,11 +59,15 @@ export function measureLoad(kind: BrokerKind, scale: Scale, ballast: PageCacheBa
  * The latency from produce to consumer, alone and beside other traffic, on one broker. The highest rate comes first,
  * because brokers in production are usually warm.
  */
-export function measureLatency(kind: BrokerKind, scale: Scale, ballast: PageCacheBallast): Promise<Figures> {
+export function measureLatency(
+  kind: BrokerKind,
+  scale: WorkloadSizes,
+  ballast: PageCacheBallast,
+): Promise<Measurements> {
   return onOneBroker(kind, async (broker, figures) => {
     const fill = (): void => ballast.fill();
-    await warm(broker, scale);
-    await notePlainCost(broker, scale, figures);
+    await warmUpBroker(broker, scale);
+    await measureBaselineCpu(broker, scale, figures);
     for (const rate of [10_000, 1000, 100]) {
       fill();
       await latencyWork(broker, { rate, scale, fill }, figures);
@@ -74,11 +78,11 @@ export function measureLatency(kind: BrokerKind, scale: Scale, ballast: PageCach
 }
 
 /** While the plain records arrive, invalid requests must be refused. */
-async function produceWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+async function produceWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   const { bootstrap } = broker.setup;
   await topic(broker, "plain");
   const [moved, cpu] = await broker.cpuOf(async () => {
-    const loading = load<Moved>("produce", bootstrap, "plain", scale.produceBytes, 1024);
+    const loading = runLoad<Transferred>("produce", bootstrap, "plain", scale.produceBytes, 1024);
     await checkRefusals(bootstrap);
     return loading;
   });
@@ -89,23 +93,23 @@ async function produceWork(broker: Broker, scale: Scale, figures: Figures): Prom
     await topic(broker, codec);
     const bytes = Math.floor(scale.produceBytes / 4);
     const [moved, cpu] = await broker.cpuOf(() =>
-      load<Moved>("produce", bootstrap, codec, bytes, 1024, `compression.type=${codec}`),
+      runLoad<Transferred>("produce", bootstrap, codec, bytes, 1024, `compression.type=${codec}`),
     );
     figures.set(codec, cpu / (moved.bytes / 1e9));
   }
 }
 
 /** A single producer may use up its own core before either broker does. */
-async function rateWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+async function rateWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   await topic(broker, "two-producers");
   const bytes = Math.floor(scale.produceBytes / 2);
-  const producer = () => load<Moved>("produce", broker.setup.bootstrap, "two-producers", bytes, 1024);
+  const producer = () => runLoad<Transferred>("produce", broker.setup.bootstrap, "two-producers", bytes, 1024);
   const both = await Promise.all([producer(), producer()]);
   const seconds = Math.max(...both.map((moved) => moved.seconds));
   figures.set("produceRateOfTwo", sumOf(both, ({ bytes }) => bytes) / 1e6 / seconds);
 }
 
-async function javaWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+async function javaWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   await topic(broker, "java");
   const [result, cpu] = await broker.cpuOf(() => producerPerformance(broker, "java", scale.javaRecords));
   const last = result.stdout.toString().trim().split("\n").at(-1) ?? "";
@@ -115,7 +119,7 @@ async function javaWork(broker: Broker, scale: Scale, figures: Figures): Promise
   figures.set("javaCpu", cpu / (scale.javaRecords / 1e6));
 }
 
-async function tailWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+async function tailWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   for (const [consumers, mbPerSecond] of [
     [1, 40],
     [10, 10],
@@ -123,15 +127,15 @@ async function tailWork(broker: Broker, scale: Scale, figures: Figures): Promise
     const name = `tail${consumers}`;
     await topic(broker, name);
     const [moved, cpu] = await broker.cpuOf(() =>
-      load<{ delivered: number }>("tail", broker.setup.bootstrap, name, consumers, mbPerSecond, scale.tailSeconds),
+      runLoad<{ delivered: number }>("tail", broker.setup.bootstrap, name, consumers, mbPerSecond, scale.tailSeconds),
     );
     figures.set(name, cpu / (moved.delivered / 1e9));
   }
 }
 
-async function singleWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+async function singleWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   await topic(broker, "single");
-  const send = () => load<{ requests: number }>("single", broker.setup.bootstrap, "single", scale.singleRequests);
+  const send = () => runLoad<{ requests: number }>("single", broker.setup.bootstrap, "single", scale.singleRequests);
   await send();
   const [single, cpu] = await broker.cpuOf(send);
   figures.set("single", (cpu * 1e6) / single.requests);
@@ -143,7 +147,7 @@ export interface Latency {
   readonly p999Ms: number;
 }
 
-function noteLatency(figures: Figures, name: string, latency: Latency): void {
+function noteLatency(figures: Measurements, name: string, latency: Latency): void {
   figures.set(`latency${name}P50`, latency.p50Ms);
   figures.set(`latency${name}P99`, latency.p99Ms);
   figures.set(`latency${name}P999`, latency.p999Ms);
@@ -151,13 +155,13 @@ function noteLatency(figures: Figures, name: string, latency: Latency): void {
 
 /** `fill` uses up the free memory. */
 interface LatencyOptions {
-  readonly scale: Scale;
+  readonly scale: WorkloadSizes;
   readonly fill: () => void;
 }
 
 /** A run that counts; measurements of the machine during it are added to the results. */
-async function counted<T>(figures: Figures, run: () => Promise<T>, fill: () => void): Promise<T> {
-  const { result, retaken, longestMs } = await undisturbed(run, { before: fill });
+async function counted<T>(figures: Measurements, run: () => Promise<T>, fill: () => void): Promise<T> {
+  const { result, retaken, longestMs } = await runWithoutStalls(run, { before: fill });
   figures.set("retaken", (figures.get("retaken") ?? 0) + retaken);
   figures.set("stalledMs", Math.max(figures.get("stalledMs") ?? 0, longestMs));
   return result;
@@ -170,12 +174,12 @@ async function counted<T>(figures: Figures, run: () => Promise<T>, fill: () => v
 async function latencyWork(
   broker: Broker,
   { rate, scale, fill }: LatencyOptions & { readonly rate: number },
-  figures: Figures,
+  figures: Measurements,
 ): Promise<void> {
   const name = `latency-${rate}`;
   await topic(broker, name);
   const seconds = Math.max(scale.latencySeconds, scale.latencyRecordsMin / rate);
-  const run = () => load<Latency>("latency", broker.setup.bootstrap, name, rate, seconds);
+  const run = () => runLoad<Latency>("latency", broker.setup.bootstrap, name, rate, seconds);
   await run();
   noteLatency(figures, String(rate), await counted(figures, run, fill));
 }
@@ -184,7 +188,7 @@ async function latencyWork(
  * The latency beside other traffic, with retention and compaction in progress; for Samsa also the delay of the event
  * loop.
  */
-async function trafficWork(broker: Broker, { scale, fill }: LatencyOptions, figures: Figures): Promise<void> {
+async function trafficWork(broker: Broker, { scale, fill }: LatencyOptions, figures: Measurements): Promise<void> {
   const { bootstrap } = broker.setup;
   await topic(broker, "latency-traffic");
   await topic(broker, "kept-short", { "retention.bytes": "50000000", "segment.bytes": "20000000" });
@@ -193,9 +197,9 @@ async function trafficWork(broker: Broker, { scale, fill }: LatencyOptions, figu
   const seconds = scale.latencySeconds;
   const run = async (): Promise<Latency> => {
     const [latency] = await Promise.all([
-      load<Latency>("latency", bootstrap, "latency-traffic", 1000, seconds),
-      load("paced", bootstrap, "kept-short", 0, 45, seconds + 1),
-      load("paced", bootstrap, "compacted", 1000, 5, seconds + 1),
+      runLoad<Latency>("latency", bootstrap, "latency-traffic", 1000, seconds),
+      runLoad("paced", bootstrap, "kept-short", 0, 45, seconds + 1),
+      runLoad("paced", bootstrap, "compacted", 1000, 5, seconds + 1),
     ]);
     return latency;
   };
@@ -211,12 +215,12 @@ async function trafficWork(broker: Broker, { scale, fill }: LatencyOptions, figu
 }
 
 /** Twice, so that the code for this many connections is as warm as the rest when it is measured. */
-async function connectionsWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+async function connectionsWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   await topic(broker, "connections");
   const frame = singleRecordFrame("connections", 0).toString("hex");
   const everyMs = 100;
   const send = () =>
-    load<Latency & { records: number }>(
+    runLoad<Latency & { records: number }>(
       "many",
       ...[broker.setup.bootstrap, frame, scale.connections, everyMs, scale.connectionSeconds],
     );
@@ -230,17 +234,17 @@ async function connectionsWork(broker: Broker, scale: Scale, figures: Figures): 
 }
 
 /** A long log. */
-export function measureDepth(kind: BrokerKind, scale: Scale): Promise<Figures> {
+export function measureLongLog(kind: BrokerKind, scale: WorkloadSizes): Promise<Measurements> {
   return onOneBroker(kind, (broker, figures) => depthWork(broker, scale, figures));
 }
 
 /** Produces to and consumes from a growing number of partitions. */
-export function measureGrowth(kind: BrokerKind, scale: Scale): Promise<Figures> {
+export function measureGrowth(kind: BrokerKind, scale: WorkloadSizes): Promise<Measurements> {
   return onOneBroker(kind, async (broker, figures) => {
-    await warm(broker, scale);
-    await notePlainCost(broker, scale, figures);
-    await spreadWork(broker, scale, figures);
-    await consumedWork(broker, scale, figures);
+    await warmUpBroker(broker, scale);
+    await measureBaselineCpu(broker, scale, figures);
+    await measureProduceOverPartitions(broker, scale, figures);
+    await measureConsumeOverPartitions(broker, scale, figures);
   });
 }
 
@@ -251,12 +255,12 @@ export function measureGrowth(kind: BrokerKind, scale: Scale): Promise<Figures> 
 const depthReadings = 6;
 
 /** A log of many segments, read at three depths. */
-async function depthWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
+async function depthWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   const { bootstrap } = broker.setup;
   await topic(broker, "deep", { "segment.bytes": String(64 * 1024 * 1024) });
-  const first = await load<Moved>("produce", bootstrap, "deep", scale.deepLogBytes / 4, 1024);
+  const first = await runLoad<Transferred>("produce", bootstrap, "deep", scale.deepLogBytes / 4, 1024);
   const [second, produceCpu] = await broker.cpuOf(() =>
-    load<Moved>("produce", bootstrap, "deep", (scale.deepLogBytes * 3) / 4, 1024),
+    runLoad<Transferred>("produce", bootstrap, "deep", (scale.deepLogBytes * 3) / 4, 1024),
   );
   figures.set("plainCpu", produceCpu / (second.bytes / 1e9));
   const records = first.records + second.records;
@@ -275,16 +279,16 @@ async function depthWork(broker: Broker, scale: Scale, figures: Figures): Promis
     }
   }
   for (const { depth, cpu, bytes } of sums) figures.set(`depth${depth}`, cpu / (bytes / 1e9));
-  noteFlatness(figures, "depthFlat", /^depth\d/);
+  recordCostSpread(figures, "depthFlat", /^depth\d/);
 }
 
 const partitionsPerTopic = 50;
 
 /** Many partitions: stop, start, start after a kill, memory, a full Metadata response. */
-export async function measurePartitions(kind: BrokerKind, size: "a" | "b", count: number): Promise<Figures> {
+export async function measurePartitions(kind: BrokerKind, size: "a" | "b", count: number): Promise<Measurements> {
   // Its directory is kept, like those below: `own-directory.ts`.
   const setup = await setUpNode({ formatBy: kind });
-  const figures: Figures = new Map();
+  const figures: Measurements = new Map();
   const names = Array.from({ length: Math.ceil(count / partitionsPerTopic) }, (_, index) => `many-${index}`);
   let broker = new Broker(kind, setup);
   const restart = async (): Promise<number> => {
@@ -342,8 +346,8 @@ async function coldStart(kind: BrokerKind): Promise<number> {
  * The start on an empty directory, cold and warm; the creation of topics with one partition, with one request each and
  * with one for all.
  */
-export async function measureTopics(kind: BrokerKind, count: number): Promise<Figures> {
-  const figures: Figures = new Map([["startCold", await coldStart(kind)]]);
+export async function measureTopics(kind: BrokerKind, count: number): Promise<Measurements> {
+  const figures: Measurements = new Map([["startCold", await coldStart(kind)]]);
   const setup = await setUpNode({ formatBy: kind });
   let startedMs = performance.now();
   const broker = new Broker(kind, setup);

@@ -23,7 +23,7 @@ export const packageFolders = {
  * Functions that check their arguments themselves: either more strictly, or because they are called for each record,
  * where a general check would be too slow.
  */
-export const withOwnChecks: ReadonlySet<string> = new Set([
+export const functionsWithManualChecks: ReadonlySet<string> = new Set([
   "new Kafka",
   "new KafkaError",
   "new Registry",
@@ -71,12 +71,12 @@ export async function generate(): Promise<Map<string, string>> {
   const files = new Map<string, string>();
   for (const [entry, { functions, classes }] of await readAll()) {
     const packageFolder = `packages/${packageFolders[entry]}/src`;
-    const shapes = inOrder(functions).filter(([name, shape]) => !withOwnChecks.has(name) && says(shape));
+    const shapes = inOrder(functions).filter(([name, shape]) => !functionsWithManualChecks.has(name) && says(shape));
     const methods = inOrder(classes)
       .filter(([name]) => !ofRecords.has(name))
       .map(([name, all]) => {
         const checked = Object.entries(all).filter(
-          ([method, shape]) => !withOwnChecks.has(`${name}.${method}`) && says(shape),
+          ([method, shape]) => !functionsWithManualChecks.has(`${name}.${method}`) && says(shape),
         );
         return [name, Object.fromEntries(checked)] as const;
       })

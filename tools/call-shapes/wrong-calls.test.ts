@@ -6,7 +6,15 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { FunctionShape, Shape } from "../../packages/client/src/internals.ts";
-import { type Entry, ofRecords, packageFolders, readAll, root, sourceOf, withOwnChecks } from "./generate.ts";
+import {
+  type Entry,
+  functionsWithManualChecks,
+  ofRecords,
+  packageFolders,
+  readAll,
+  root,
+  sourceOf,
+} from "./generate.ts";
 
 interface Mistake {
   readonly value: unknown;
@@ -134,7 +142,7 @@ const modules: Readonly<Record<Entry, Readonly<Record<string, unknown>>>> = {
 for (const [entry, { functions, classes }] of declared) {
   test(`exported functions of ${entry} reject invalid arguments with a clear error`, async () => {
     for (const [name, shape] of Object.entries(functions)) {
-      if (withOwnChecks.has(name)) continue;
+      if (functionsWithManualChecks.has(name)) continue;
       const found = modules[entry][name.replace("new ", "")];
       assert(typeof found === "function", name);
       await refuses(shape, (given) => (name.startsWith("new ") ? Reflect.construct(found, given) : found(...given)));
@@ -147,7 +155,7 @@ for (const [entry, { functions, classes }] of declared) {
       const packageFolder = `packages/${packageFolders[entry]}/src`;
       const { [name]: type } = await import(join(root, packageFolder, sourceOf(name, packageFolder)));
       for (const [method, shape] of Object.entries(methods)) {
-        if (withOwnChecks.has(`${name}.${method}`)) continue;
+        if (functionsWithManualChecks.has(`${name}.${method}`)) continue;
         // The object is not constructed: a check that needs its state would come too late.
         await refuses(shape, (given) => Object.create(type.prototype)[method](...given));
       }

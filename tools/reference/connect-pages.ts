@@ -1,11 +1,11 @@
 /** The reference of Connect: the settings of all connectors, converters, transforms and predicates. */
 import {
+  clientOverrideSettings,
   commonSettings,
-  overrides,
   sinkSettings,
   sourceSettings,
 } from "../../packages/connect/src/configuration/common-settings.ts";
-import { creationDefaults } from "../../packages/connect/src/configuration/new-connectors.ts";
+import { newConnectorDefaults } from "../../packages/connect/src/configuration/new-connectors.ts";
 import type { ConnectorPlugin } from "../../packages/connect/src/configuration/plugins.ts";
 import { definitionOf, isRequired } from "../../packages/connect/src/configuration/read-settings.ts";
 import { samsaDefaults } from "../../packages/connect/src/configuration/samsa-defaults.ts";
@@ -84,7 +84,7 @@ async function loaded(plugin: ConnectorPlugin): Promise<Plugin> {
   return {
     ...connector,
     names: [plugin.name, ...plugin.replaces],
-    defaults: { ...samsaDefaults(plugin, connector.config, "NAME"), ...creationDefaults(plugin.name) },
+    defaults: { ...samsaDefaults(plugin, connector.config, "NAME"), ...newConnectorDefaults(plugin.name) },
     note: `It is a ${plugin.type}.`,
   };
 }
@@ -104,7 +104,7 @@ export async function connectorsPage(): Promise<string> {
     common(sinkSettings),
     "### Client overrides",
     "All other overrides are refused.",
-    common(overrides),
+    common(clientOverrideSettings),
     ...connectors.flatMap(section),
   ]);
 }

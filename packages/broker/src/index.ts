@@ -16,7 +16,7 @@ export type {
   RemoteStorageConfig,
   TopicsConfig,
 } from "./configuration/node-config.ts";
-export { NodeRefusedError } from "./configuration/node-refused-error.ts";
+export { NodeStartError } from "./configuration/node-start-error.ts";
 export type { ProcessMetrics } from "./metrics/families/node-families.ts";
 export { createNode, type Node, type NodeListener } from "./node/node.ts";
-export type { TopicTable } from "./topics/topic-tables.ts";
+export type { TopicTable } from "./topics/table-topic-registry.ts";

@@ -8,7 +8,7 @@
  * programs may pass objects that have more fields.
  */
 import type { Logger } from "@samsa/env";
-import { abortSignal, isObject, show, suggestion } from "./check-options.ts";
+import { abortSignal, closestName, formatOptionValue, isObject } from "./check-options.ts";
 import { loggerOf } from "./console-logger.ts";
 import { KafkaError } from "./kafka-error.ts";
 
@@ -72,7 +72,7 @@ const secretNames = /password|passphrase|secret|hmac/i;
 const loggers = new WeakMap<object, Logger>();
 
 /** Sends warnings about calls of `part` to this logger instead of the console. */
-export function warnTo(logger: Logger, part: object): void {
+export function setCallWarningLogger(logger: Logger, part: object): void {
   loggers.set(part, logger);
 }
 
@@ -139,7 +139,7 @@ function errorIn(shape: Shape, value: unknown, name: string): string | undefined
     const given = (value as Readonly<Record<string, unknown>>)[own];
     if (given !== undefined && given !== null) return errorIn(each, given, `${name}.${own}`);
     const missing = own === field ? errorIn(each, given, `${name}.${own}`) : undefined;
-    const meant = Object.keys(value).find((key) => !hasField(shape, key) && suggestion(key, [own]) !== "");
+    const meant = Object.keys(value).find((key) => !hasField(shape, key) && closestName(key, [own]) !== "");
     return missing === undefined || meant === undefined ? missing : `${missing}; ${meant} is unknown`;
   });
 }
@@ -158,7 +158,7 @@ function unknownFields(shape: Shape, value: unknown, name: string): readonly str
   const isOptions = fields.every((field) => field.endsWith("?"));
   return Object.keys(value)
     .filter((key) => !hasField(shape, key))
-    .map((key) => ({ key, meant: suggestion(key, missing) }))
+    .map((key) => ({ key, meant: closestName(key, missing) }))
     .filter(({ meant }) => isOptions || meant !== "")
     .map(({ key, meant }) => `${name} has no field ${key}${meant}`);
 }
@@ -229,7 +229,7 @@ function firstError<Item>(items: Iterable<Item>, find: (item: Item) => string | 
 }
 
 function sentence(shape: Shape, value: unknown, name: string): string {
-  const shown = secretNames.test(name) ? `a ${typeof value}` : show(value);
+  const shown = secretNames.test(name) ? `a ${typeof value}` : formatOptionValue(value);
   return `${name} is ${kinds.nothing.admits(value) ? "missing" : shown}; expected ${saysOf(shape)}`;
 }
 

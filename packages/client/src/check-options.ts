@@ -48,7 +48,7 @@ export function oneOf(...values: readonly (string | number | boolean)[]): Rule {
 }
 
 /** `says` ends the sentence "it has to be …". */
-export function either(says: string, ...rules: readonly Rule[]): Rule {
+export function anyOfRules(says: string, ...rules: readonly Rule[]): Rule {
   return { admits: (value) => rules.some(({ admits }) => admits(value)), says };
 }
 
@@ -82,10 +82,10 @@ export function checkOptions<Options extends object>(
   logger: Logger,
 ): void {
   if (!isObject(options))
-    throw new KafkaError("BAD_OPTION", `${caller} expects an object with options, not ${show(options)}`);
+    throw new KafkaError("BAD_OPTION", `${caller} expects an object with options, not ${formatOptionValue(options)}`);
   for (const name of Object.keys(options)) {
     if (!Object.hasOwn(rules, name))
-      logger.warn(`${caller} has no option ${name}${suggestion(name, Object.keys(rules))}`);
+      logger.warn(`${caller} has no option ${name}${closestName(name, Object.keys(rules))}`);
   }
   for (const [name, rule] of Object.entries<Rule>(rules)) {
     checkOption(caller, name, (options as Readonly<Record<string, unknown>>)[name], rule);
@@ -96,7 +96,7 @@ export function checkOptions<Options extends object>(
 export function checkOption(caller: string, name: string, value: unknown, rule: Rule): void {
   const isAbsent = value === undefined || value === null;
   if (isAbsent ? rule.isRequired !== true : rule.admits(value)) return;
-  const shown = isAbsent ? "missing" : rule.isSecret === true ? `a ${typeof value}` : show(value);
+  const shown = isAbsent ? "missing" : rule.isSecret === true ? `a ${typeof value}` : formatOptionValue(value);
   throw new KafkaError("BAD_OPTION", `${caller}: ${name} is ${shown}; expected ${rule.says}`);
 }
 
@@ -106,7 +106,7 @@ export function isObject(value: unknown): value is object {
 
 const shownCharactersMax = 60;
 
-export function show(value: unknown): string {
+export function formatOptionValue(value: unknown): string {
   if (typeof value === "function") return "a function";
   if (value instanceof RegExp) return String(value);
   if (isObject(value)) return Array.isArray(value) ? "a list" : "an object";
@@ -115,7 +115,7 @@ export function show(value: unknown): string {
 }
 
 /** Returns the known name that is most like the wrong one, if one is close enough. */
-export function suggestion(name: string, known: readonly string[]): string {
+export function closestName(name: string, known: readonly string[]): string {
   const distances = known.map((each) => ({ each, distance: editDistance(name.toLowerCase(), each.toLowerCase()) }));
   const [nearest] = distances.toSorted((a, b) => a.distance - b.distance);
   const isNear = nearest !== undefined && nearest.distance <= Math.ceil(nearest.each.length / 3);

@@ -1,10 +1,10 @@
 /** The options of a client: how it reaches its cluster. */
 import { type Logger, silentLogger, type TlsOptions, type World } from "@samsa/env";
 import {
+  anyOfRules,
   atLeast,
   callback,
   checkOptions,
-  either,
   flag,
   int32Max,
   isObject,
@@ -56,9 +56,9 @@ export interface KafkaOptions {
 }
 
 const rules: OptionRules<KafkaOptions> = {
-  brokers: required(either('a broker address such as "localhost:9092", or a list of them', text, listOf(text))),
+  brokers: required(anyOfRules('a broker address such as "localhost:9092", or a list of them', text, listOf(text))),
   clientId: text,
-  tls: either("true, false, or { ca, cert, key, servername }", flag, object),
+  tls: anyOfRules("true, false, or { ca, cert, key, servername }", flag, object),
   sasl: object,
   timeoutMs: atLeast(0),
   requestTimeoutMs: atLeast(1),
@@ -69,7 +69,7 @@ const rules: OptionRules<KafkaOptions> = {
   world: object,
 };
 
-const certificate: Rule = { ...either("a string or a Buffer", text, object), isSecret: true };
+const certificate: Rule = { ...anyOfRules("a string or a Buffer", text, object), isSecret: true };
 
 const tlsRules: OptionRules<TlsOptions> = {
   ca: certificate,

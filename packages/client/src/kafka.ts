@@ -9,7 +9,7 @@
 import { createRealWorld, type Logger } from "@samsa/env";
 import { Admin, FencedWriter, GroupMember, Producer, ShareConsumer } from "#parts";
 import type { AdminOptions } from "./admin/admin.ts";
-import { warnTo } from "./check-calls.ts";
+import { setCallWarningLogger } from "./check-calls.ts";
 import { Cluster } from "./cluster/cluster.ts";
 import { type CallOptions, Deadline } from "./cluster/deadline.ts";
 import { parseBrokers } from "./connections/broker-address.ts";
@@ -78,7 +78,7 @@ export class Kafka {
   /** Does not connect yet. Throws KafkaError if an option or an address is invalid. */
   constructor(options: KafkaOptions) {
     this.#logger = loggerOf(options);
-    warnTo(this.#logger, this);
+    setCallWarningLogger(this.#logger, this);
     this.#settings = kafkaSettings(options, this.#logger);
     const { sasl, metadataAgeMsMax, allowAutoTopicCreation } = this.#settings;
     const world = options.world ?? createRealWorld({ logger: this.#logger });
@@ -118,7 +118,7 @@ export class Kafka {
   /** Manages topics, configurations, groups and everything else in the cluster. */
   admin({ patienceMs, brokerTimeoutMs = patienceMs }: AdminOptions = {}): Admin {
     const admin = new Admin(this.#cluster, { timeoutMs: this.#settings.timeoutMs, brokerTimeoutMs });
-    for (const subject of Object.values(admin)) warnTo(this.#logger, subject);
+    for (const subject of Object.values(admin)) setCallWarningLogger(this.#logger, subject);
     return admin;
   }
 
@@ -145,7 +145,7 @@ export class Kafka {
       value: options.value ?? (either as unknown as ValueType<Value>),
     };
     const producer = new Producer<Key, Value>(context, types, options);
-    warnTo(this.#logger, producer);
+    setCallWarningLogger(this.#logger, producer);
     this.#parts.add(producer);
     return producer;
   }
@@ -177,7 +177,7 @@ export class Kafka {
       value: options.value ?? (either as unknown as ValueType<Value>),
     };
     const consumer = new Consumer<Key, Value>(context, types, options);
-    warnTo(this.#logger, consumer);
+    setCallWarningLogger(this.#logger, consumer);
     this.#parts.add(consumer);
     return consumer;
   }
@@ -206,7 +206,7 @@ export class Kafka {
     };
     const context = { cluster, logger, settings, timeoutMs: this.#settings.timeoutMs, closed };
     const consumer = new ShareConsumer<Key, Value>(context, types, options);
-    warnTo(this.#logger, consumer);
+    setCallWarningLogger(this.#logger, consumer);
     this.#parts.add(consumer);
     return consumer;
   }

@@ -12,11 +12,11 @@ export class ConnectError extends Error {
 const causesMax = 5;
 
 /** With its causes, where the message does not name them: that of `fetch` says only that it has failed. */
-export function reasonOf(error: unknown, depth = 0): string {
+export function messageWithCauses(error: unknown, depth = 0): string {
   // Errors of other realms and of some libraries do not pass `Error.isError`.
   const { message, cause, code } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
   const own = typeof message === "string" && message !== "" ? message : String(code ?? error);
   if (cause === undefined || cause === null || depth === causesMax) return own;
-  const why = reasonOf(cause, depth + 1);
+  const why = messageWithCauses(cause, depth + 1);
   return own.includes(why) ? own : `${own}: ${why}`;
 }

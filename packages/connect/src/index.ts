@@ -3,7 +3,7 @@ export { describePlugin, describeValidation, type Validation } from "./configura
 export { hasSecretName, isReference, withoutSecrets } from "./configuration/hidden-secrets.ts";
 export { type ConnectorPlugin, type ListedPlugin, Plugins } from "./configuration/plugins.ts";
 export { noSecrets, type Secrets } from "./configuration/secrets.ts";
-export { ConnectError, reasonOf } from "./connect-error.ts";
+export { ConnectError, messageWithCauses } from "./connect-error.ts";
 export { builtInConnectors } from "./connectors/built-in.ts";
 export type { WorkerAddress } from "./group/group-messages.ts";
 export { NotOwnerError } from "./group/worker-group.ts";

@@ -19,7 +19,7 @@ export type { ConsumerGroupSettings, GroupSettings, StreamsGroupSettings } from 
 export { offsetCommit } from "./offsets/offset-commit.ts";
 export { offsetDelete } from "./offsets/offset-delete.ts";
 export { type FetchedOffsets, offsetFetch } from "./offsets/offset-fetch.ts";
-export { refusedTopics, type TopicResponse } from "./offsets/topics-to-commit.ts";
+export { type TopicResponse, topicErrorResponses } from "./offsets/topics-to-commit.ts";
 export { txnOffsetCommit } from "./offsets/txn-offset-commit.ts";
 export type { AppendProgress, CoordinatorLog } from "./runtime/coordinator-log.ts";
 export type { CoordinatorOperation, CoordinatorResult, RequestContext } from "./runtime/coordinator-operation.ts";
@@ -55,7 +55,7 @@ export { addPartitions, type TransactionPartitions } from "./transactions/add-pa
 export { describeTransaction } from "./transactions/describe-transaction.ts";
 export { endTransaction } from "./transactions/end-transaction.ts";
 export { initTransactionalProducerId } from "./transactions/init-producer-id.ts";
-export { listTransactions, transactionFilter, unknownStates } from "./transactions/list-transactions.ts";
+export { listTransactions, transactionFilter, unknownStateFilters } from "./transactions/list-transactions.ts";
 export { eachPartition, type PartitionSet, partitionSet, type TopicPartition } from "./transactions/partition-set.ts";
 export { fencedErrorFor } from "./transactions/refusal.ts";
 export { type TransactionRecord, transactionRecordSerde } from "./transactions/transaction-record.ts";

@@ -2,6 +2,6 @@
  * The interfaces to the outside world, and their real implementations. The simulated ones are `@samsa/env/simulated`.
  */
 
-export { realNowMs, runningDate } from "./real/timers.ts";
+export { realNowMs, wallClockUnderFakeTimers } from "./real/timers.ts";
 export { createRealWorld } from "./real/world.ts";
 export * from "./seams.ts";

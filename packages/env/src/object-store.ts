@@ -9,12 +9,12 @@
  * `missing`: there is no such object. `refused`: the store does not accept the request, and a retry is useless until a
  * setting is changed. `unavailable`: a retry may succeed.
  */
-export type ObjectStoreProblem = "missing" | "refused" | "unavailable";
+export type ObjectStoreErrorKind = "missing" | "refused" | "unavailable";
 
 export class ObjectStoreError extends Error {
   override readonly name = "ObjectStoreError";
-  readonly problem: ObjectStoreProblem;
-  constructor(problem: ObjectStoreProblem, message: string, options?: ErrorOptions) {
+  readonly problem: ObjectStoreErrorKind;
+  constructor(problem: ObjectStoreErrorKind, message: string, options?: ErrorOptions) {
     super(message, options);
     this.problem = problem;
   }

@@ -53,10 +53,10 @@ export {
   type ObjectContent,
   type ObjectStore,
   ObjectStoreError,
-  type ObjectStoreProblem,
+  type ObjectStoreErrorKind,
   type StoredObject,
 } from "./object-store.ts";
 export type { Random } from "./random.ts";
 export type { BufferPool, SharedBuffer } from "./shared-buffer.ts";
-export type { PoolCallback, PoolWork, ThreadPool } from "./thread-pool.ts";
+export type { PoolCallback, ThreadPool, ThreadPoolTask } from "./thread-pool.ts";
 export type { World } from "./world.ts";

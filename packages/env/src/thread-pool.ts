@@ -9,7 +9,7 @@
 export type PoolCallback<T> = (error: Error | undefined, result: T | undefined) => void;
 
 /** A computation in two forms with the same result. */
-export interface PoolWork<T> {
+export interface ThreadPoolTask<T> {
   /** Starts it in a pool thread. Calls back once, never synchronously. */
   start(done: PoolCallback<T>): void;
   /**
@@ -20,5 +20,5 @@ export interface PoolWork<T> {
 }
 
 export interface ThreadPool {
-  run<T>(work: PoolWork<T>, done: PoolCallback<T>): void;
+  run<T>(work: ThreadPoolTask<T>, done: PoolCallback<T>): void;
 }

@@ -5,7 +5,7 @@ export { CatalogClient } from "./external-catalog/catalog-client.ts";
 export type { CatalogLogin } from "./external-catalog/catalog-tokens.ts";
 export { CatalogVersions, type StoreConfig } from "./external-catalog/catalog-versions.ts";
 export { LakeError } from "./lake-error.ts";
-export { StoredVersions } from "./table/stored-versions.ts";
+export { MetadataFileVersions } from "./table/stored-versions.ts";
 export type { TableTopic } from "./table/table-metadata.ts";
 export type { TableVersions } from "./table/table-versions.ts";
 export { Warehouse } from "./table/warehouse.ts";

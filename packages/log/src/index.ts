@@ -18,7 +18,7 @@ export { forEachConcurrently } from "./long-work/for-each-concurrently.ts";
 export { Throttle } from "./long-work/throttle.ts";
 export { TimeSlice } from "./long-work/time-slice.ts";
 export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log.ts";
-export { type PartitionLog, remoteStorageHolder } from "./partition-log.ts";
+export { type PartitionLog, remoteStorageRetentionHolder } from "./partition-log.ts";
 export type * from "./partition-log-api.ts";
 export { emptyRead, refusedAppend } from "./partition-log-api.ts";
 export { openTransactionsOf, withOnlyOpenTransactions } from "./producers/open-transactions.ts";

@@ -1,12 +1,12 @@
 /** Opens a partition directory outside of a `LogStore`: the metadata log, which raft keeps next to the partitions. */
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
-import { WriteTurns } from "./appending/write-turns.ts";
+import { AppendCoalescer } from "./appending/append-coalescer.ts";
 import { DiskLatencyGuard } from "./files/disk-latency-guard.ts";
 import { FileCache } from "./files/file-cache.ts";
 import { parentOf } from "./files/file-names.ts";
 import type { LogConfig } from "./log-config.ts";
 import { CoalescedTask } from "./long-work/coalesced-task.ts";
-import { InflationBudget } from "./long-work/inflation-budget.ts";
+import { DecompressionBudget } from "./long-work/decompression-budget.ts";
 import { PartitionLog } from "./partition-log.ts";
 import { PartitionState } from "./partition-state.ts";
 import { TailCache } from "./reading/tail-cache.ts";
@@ -49,8 +49,8 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     tailCache: new TailCache(pool, { bytesMax: options.tailCacheBytesMax ?? tailCacheBytesMaxDefault }),
     pace: new DiskLatencyGuard(world.clock),
     names: new CoalescedTask(() => world.files.syncDirectory(parentOf(directory))),
-    inflationBudget: new InflationBudget(world.clock),
-    writeTurns: new WriteTurns(world.clock),
+    inflationBudget: new DecompressionBudget(world.clock),
+    writeTurns: new AppendCoalescer(world.clock),
     producerIdExpirationMs: Number.POSITIVE_INFINITY,
     // There is no checkpoint: recovery checks the whole log.
     checkpointRecoveryPoints: async () => {},

@@ -10,9 +10,9 @@ import { FileSystemError } from "@samsa/env";
 import { errorCode, type Int64, zeroUuid } from "@samsa/protocol";
 import { AppendQueue } from "./appending/append-queue.ts";
 import { PartitionAppends } from "./appending/partition-appends.ts";
-import { type ScrubTools, scrubPartition } from "./checking/scrub-partition.ts";
+import { type ScrubContext, scrubPartition } from "./checking/scrub-partition.ts";
 import type { CleanableRange } from "./compaction/cleanable-range.ts";
-import type { CompactionTools } from "./compaction/compaction.ts";
+import type { CompactionContext } from "./compaction/compaction.ts";
 import { PartitionCompaction } from "./compaction/partition-compaction.ts";
 import { DirectorySwapError, type NewDirectories, swapDirectories } from "./directory-swap.ts";
 import type { EpochEntry } from "./files/checkpoint-file.ts";
@@ -29,9 +29,9 @@ import type {
   OffsetForTimestampResult,
   ReadRequest,
   ReadResult,
-  RemoteStartState,
   SegmentDescription,
   SpecialTimestamp,
+  StateAfterRemoteLog,
 } from "./partition-log-api.ts";
 import type { PartitionState } from "./partition-state.ts";
 import { collectAbortedBetween } from "./reading/aborted-transactions.ts";
@@ -40,7 +40,7 @@ import { PartitionReads } from "./reading/partition-reads.ts";
 import { findInBatch, type TimestampedOffset } from "./reading/timestamp-search.ts";
 import { LogStart } from "./retention/log-start.ts";
 import { SegmentRemoval } from "./retention/segment-removal.ts";
-import { startAfterRemote, truncateFullyAndStartAt, truncateTo } from "./retention/truncation.ts";
+import { startAfterRemoteLog, truncateFullyAndStartAt, truncateTo } from "./retention/truncation.ts";
 import { type ClosedSegment, openClosedSegment } from "./segments/closed-segment.ts";
 import { describeSegments } from "./segments/describe-segments.ts";
 import { Flusher, syncCachedFile } from "./segments/flusher.ts";
@@ -49,7 +49,7 @@ import { SegmentChanges } from "./segments/segment-changes.ts";
 import type { StorageContext } from "./storage-context.ts";
 
 /** The holder of `PartitionLog.holdRetention` that copies tiered logs. */
-export const remoteStorageHolder = "remote storage";
+export const remoteStorageRetentionHolder = "remote storage";
 
 export class PartitionLog {
   readonly #state: PartitionState;
@@ -213,9 +213,9 @@ export class PartitionLog {
     state.config = config;
     state.isConfigKnown = true;
     if (state.isTiered !== config.remoteStorageEnable) this.#start.setTiered(config.remoteStorageEnable);
-    if (!state.isCopied) state.holds.delete(remoteStorageHolder);
+    if (!state.isCopied) state.holds.delete(remoteStorageRetentionHolder);
     // Nothing may be deleted before it is known what was copied.
-    else if (!state.holds.has(remoteStorageHolder)) state.holds.set(remoteStorageHolder, 0);
+    else if (!state.holds.has(remoteStorageRetentionHolder)) state.holds.set(remoteStorageRetentionHolder, 0);
   }
 
   /**
@@ -229,7 +229,7 @@ export class PartitionLog {
 
   /** Records from this offset on must stay in the log, in its files or in remote storage. Infinite without a hold. */
   get heldFrom(): number {
-    const others = [...this.#state.holds].filter(([holder]) => holder !== remoteStorageHolder);
+    const others = [...this.#state.holds].filter(([holder]) => holder !== remoteStorageRetentionHolder);
     return Math.min(...others.map(([, offset]) => offset));
   }
 
@@ -375,8 +375,8 @@ export class PartitionLog {
    * Deletes all records of a tiered log from its files and continues behind remote storage, where all older ones are.
    * Rejects with `FileSystemError`.
    */
-  startBehindRemote(beginning: RemoteStartState): Promise<void> {
-    return this.#truncate(() => startAfterRemote(this.#state, this.#removal, beginning));
+  startBehindRemote(beginning: StateAfterRemoteLog): Promise<void> {
+    return this.#truncate(() => startAfterRemoteLog(this.#state, this.#removal, beginning));
   }
 
   /** A truncation may also move the log start offset, in either direction. */
@@ -428,12 +428,12 @@ export class PartitionLog {
    * compaction may be running. Resolves to false if it was aborted, because the log was truncated or closed, or
    * segments were deleted. Rejects with `FileSystemError`, or with `ProtocolError` if the log is unreadable.
    */
-  compact(range: CleanableRange, tools: CompactionTools): Promise<boolean> {
+  compact(range: CleanableRange, tools: CompactionContext): Promise<boolean> {
     return this.#compaction.run(range, tools);
   }
 
   /** Reads the whole log from disk and reports corrupt batches; changes nothing. */
-  scrub(tools: ScrubTools): Promise<void> {
+  scrub(tools: ScrubContext): Promise<void> {
     return scrubPartition(this.#state, tools);
   }
 

@@ -12,7 +12,7 @@ import type { FileSystemError } from "@samsa/env";
 import { relativeOffsetMax } from "./batches/batch-check.ts";
 import { formatEpochEntries } from "./files/checkpoint-file.ts";
 import { leaderEpochCheckpointName, offsetFileName, parentOf, snapshotSuffix } from "./files/file-names.ts";
-import { replaceQuickly } from "./files/quick-files.ts";
+import { replaceWithLatencyGuard } from "./files/quick-files.ts";
 import { asFileSystemError, isClosedFileError, isDiskFull } from "./files/storage-error.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { LogConfig } from "./log-config.ts";
@@ -49,7 +49,7 @@ export interface LoadedPartition {
 }
 
 /** The position at which a read from disk ended. */
-export interface ReadHint {
+export interface LastReadPosition {
   readonly segment: Segment;
   readonly offset: number;
   readonly position: number;
@@ -99,7 +99,7 @@ export class PartitionState {
   /** The lowest offset that the log was truncated to since `PartitionLog.takeCut` was called. */
   cutAt = Number.POSITIVE_INFINITY;
   /** The next read usually continues there. Reset by a truncation. */
-  readHint: ReadHint | undefined;
+  readHint: LastReadPosition | undefined;
   /** The offset up to which the log was compacted; undefined if never. */
   cleanedUpTo: number | undefined;
   /**
@@ -304,7 +304,7 @@ export class PartitionState {
     try {
       const path = `${this.directory}/${leaderEpochCheckpointName}`;
       const content = formatEpochEntries(this.epochs.entries);
-      await replaceQuickly(this.context, path, content, { nameLater: true });
+      await replaceWithLatencyGuard(this.context, path, content, { nameLater: true });
       this.directoryChanged = true;
     } catch (error) {
       const failure = asFileSystemError(error);

@@ -3,12 +3,12 @@
  * directory.
  */
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
+import type { AppendCoalescer } from "./appending/append-coalescer.ts";
 import type { QueuedAppend } from "./appending/append-queue.ts";
-import type { WriteTurns } from "./appending/write-turns.ts";
 import type { DiskLatencyGuard } from "./files/disk-latency-guard.ts";
 import type { FileCache } from "./files/file-cache.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
-import type { InflationBudget } from "./long-work/inflation-budget.ts";
+import type { DecompressionBudget } from "./long-work/decompression-budget.ts";
 import type { TailCache } from "./reading/tail-cache.ts";
 import type { IndexCache } from "./segments/index-cache.ts";
 
@@ -21,8 +21,8 @@ export interface StorageContext {
   readonly pace: DiskLatencyGuard;
   /** Syncs the log directory, which makes the names of its partitions durable. */
   readonly names: CoalescedTask;
-  readonly inflationBudget: InflationBudget;
-  readonly writeTurns: WriteTurns<QueuedAppend>;
+  readonly inflationBudget: DecompressionBudget;
+  readonly writeTurns: AppendCoalescer<QueuedAppend>;
   /** `producer.id.expiration.ms`. The store may change it while partitions are open. */
   producerIdExpirationMs: number;
   /** True for a copy that is being made. A full disk never takes it offline. */

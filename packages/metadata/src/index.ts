@@ -37,7 +37,7 @@ export { describeDelegationTokens } from "./tokens/describe-delegation-tokens.ts
 export { tokenHmac, tokenSecretKey } from "./tokens/token-hmac.ts";
 export { principalParts, principalText } from "./tokens/token-principals.ts";
 export { isTokenExpired } from "./tokens/token-times.ts";
-export { identitySettings, type TopicIdentity } from "./topics/recovered-topic.ts";
+export { recoveredTopicSettings, type TopicIdentity } from "./topics/recovered-topic.ts";
 export { describeUserScramCredentials } from "./users/describe-user-scram-credentials.ts";
 export {
   type ScramHash,

@@ -7,13 +7,13 @@ import {
   defaultsToNull,
   type FieldSchema,
   type FieldType,
-  hasOwnLoops,
   isFlexible,
   isNullable,
   isPresent,
   isTagged,
   type MessageSchema,
   mayBeNull,
+  needsInlinedLoops,
   type StructSchema,
 } from "./schema.ts";
 import { defaultValue, fieldType, localVariableName } from "./values.ts";
@@ -109,7 +109,7 @@ export class DecodeSource {
   #elements(field: FieldSchema, element: FieldType, version: number, count: string): string {
     if (element.kind === "struct") {
       const { name } = element.struct;
-      return hasOwnLoops(this.#message)
+      return needsInlinedLoops(this.#message)
         ? `read${name}Elements(reader, version, ${count}, ${quoted(field.name)})`
         : `readElements(reader, version, ${count}, read${name}, ${quoted(field.name)})`;
     }

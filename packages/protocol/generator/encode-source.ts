@@ -5,16 +5,16 @@
 import { fixedSize } from "./minimum-size.ts";
 import {
   type FieldSchema,
-  hasOwnLoops,
   isFlexible,
   isNullable,
   isPresent,
   isTagged,
   type MessageSchema,
   mayBeNull,
+  needsInlinedLoops,
   type StructSchema,
 } from "./schema.ts";
-import { differsFromDefault, localVariableName, takeFromMessage } from "./values.ts";
+import { differsFromDefault, fieldReadStatement, localVariableName } from "./values.ts";
 import { conditionByVersion, statementsByVersion, type VersionRange } from "./versions.ts";
 
 const quoted = (text: string): string => JSON.stringify(text);
@@ -51,7 +51,7 @@ export class EncodeSource {
       return isPresent(field, version) ? this.#write(field, version) : this.#refuse(field);
     });
     if (statements.length === 0 && !this.#everTagged(field)) return [];
-    return [takeFromMessage(field), ...statements];
+    return [fieldReadStatement(field), ...statements];
   }
 
   #everTagged(field: FieldSchema): boolean {
@@ -105,7 +105,7 @@ export class EncodeSource {
     const value = `${localVariableName(field)}, ${quoted(field.name)}`;
     if (element.kind === "struct") {
       const { name } = element.struct;
-      return hasOwnLoops(this.#message)
+      return needsInlinedLoops(this.#message)
         ? `write${name}Elements(writer, version, ${value});`
         : `writeElements(writer, version, ${localVariableName(field)}, write${name}, ${quoted(field.name)});`;
     }
@@ -193,7 +193,7 @@ export class EncodeSource {
     const { name, typeName } = this.#struct;
     return [
       `function isDefault${name}(message: Encodable<${typeName}>): boolean {`,
-      ...indent(this.#struct.fields.map(takeFromMessage)),
+      ...indent(this.#struct.fields.map(fieldReadStatement)),
       `  return !(${this.#struct.fields.map(differsFromDefault).join(" || ")});`,
       "}",
     ];

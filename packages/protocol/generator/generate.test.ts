@@ -1,11 +1,11 @@
 /** The generator: its output equals the committed files, and it rejects schemas that it does not support. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { differences, generate, presentFiles } from "./generate.ts";
+import { differences, existingGeneratedFiles, generate } from "./generate.ts";
 import { conditionByVersion, expressionByVersion, parseVersions, statementsByVersion } from "./versions.ts";
 
 test("the generated protocol files are up to date with the schemas", () => {
-  assert.deepEqual(differences(generate(), presentFiles()), { stale: [], orphaned: [] });
+  assert.deepEqual(differences(generate(), existingGeneratedFiles()), { stale: [], orphaned: [] });
 });
 
 test("a generated file that is edited, missing or obsolete is detected", () => {

@@ -27,7 +27,7 @@ export function generate(): Files {
 }
 
 /** Returns the existing files in the folders that `generate` fills. */
-export function presentFiles(): Files {
+export function existingGeneratedFiles(): Files {
   const paths = generatedFolders
     .filter((folder) => existsSync(join(packageFolder, folder)))
     .flatMap((folder) => readdirSync(join(packageFolder, folder)).map((file) => `${folder}/${file}`));

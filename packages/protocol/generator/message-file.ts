@@ -3,9 +3,9 @@ import { DecodeSource } from "./decode-source.ts";
 import { EncodeSource } from "./encode-source.ts";
 import {
   type FieldSchema,
-  hasOwnLoops,
   lowerFirst,
   type MessageSchema,
+  needsInlinedLoops,
   type StructSchema,
   versionsOfStructs,
 } from "./schema.ts";
@@ -68,7 +68,7 @@ function functionsSource(message: MessageSchema): string[] {
     const encode = new EncodeSource(message, struct, versions);
     for (const source of [
       decode.struct(),
-      ...(hasOwnLoops(message) ? [decode.elements(), encode.elements()] : []),
+      ...(needsInlinedLoops(message) ? [decode.elements(), encode.elements()] : []),
       decode.defaults(),
       encode.struct(),
       encode.isDefault(),

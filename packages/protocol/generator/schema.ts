@@ -259,6 +259,6 @@ const messagesWithOwnLoops: ReadonlySet<string> = new Set([
 ]);
 
 /** For performance, Produce and Fetch have a loop for each struct; other messages share generic loops. */
-export function hasOwnLoops(message: MessageSchema): boolean {
+export function needsInlinedLoops(message: MessageSchema): boolean {
   return messagesWithOwnLoops.has(message.name);
 }

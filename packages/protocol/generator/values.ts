@@ -98,7 +98,7 @@ function bareDifference(field: FieldSchema, value: string): string {
 }
 
 /** `const topics = message.topics ?? [];` */
-export function takeFromMessage(field: FieldSchema): string {
+export function fieldReadStatement(field: FieldSchema): string {
   const property = `message.${field.name}`;
   const missing = encodableDefault(field);
   const value =

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { loadCodecs } from "../tools/all-codecs.ts";
 import { readVectors } from "../tools/golden-vectors.ts";
-import { defaultOf, takeRecords } from "../tools/schema-values.ts";
+import { copyRecordsFields, defaultOf } from "../tools/schema-values.ts";
 import { decodeMessage, encodeMessage } from "./codec.ts";
 
 const codecs = await loadCodecs();
@@ -25,7 +25,7 @@ test("every golden vector decodes to its value, with defaults for absent fields"
   for (const { schema, version, value, bytes } of vectors) {
     const { codec } = codecs.get(schema.name) ?? assert.fail(schema.name);
     const decoded = decodeMessage(codec, version, bytes, { refuseTrailing: true });
-    takeRecords(schema.root, value.complete, decoded);
+    copyRecordsFields(schema.root, value.complete, decoded);
     assert.deepEqual(decoded, value.complete, `${schema.name} version ${version}`);
   }
 });
@@ -34,8 +34,8 @@ test("every golden vector encodes to its bytes", () => {
   for (const { schema, version, value, bytes } of vectors) {
     const { codec } = codecs.get(schema.name) ?? assert.fail(schema.name);
     const decoded = decodeMessage(codec, version, bytes);
-    takeRecords(schema.root, value.given, decoded);
-    takeRecords(schema.root, value.complete, decoded);
+    copyRecordsFields(schema.root, value.given, decoded);
+    copyRecordsFields(schema.root, value.complete, decoded);
     const what = `${schema.name} version ${version}`;
     assert.equal(encodeMessage(codec, version, value.given).toString("hex"), bytes.toString("hex"), what);
     assert.equal(encodeMessage(codec, version, value.complete).toString("hex"), bytes.toString("hex"), what);

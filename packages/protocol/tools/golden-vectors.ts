@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { factsFolder, type MessageSchema, readSchemas } from "../generator/schema.ts";
-import { fromJson, type ValueForms } from "./schema-values.ts";
+import { fromJson, type SparseAndFullValue } from "./schema-values.ts";
 
 export interface GoldenVector {
   readonly schema: MessageSchema;
   readonly version: number;
-  readonly value: ValueForms;
+  readonly value: SparseAndFullValue;
   readonly bytes: Buffer;
 }
 

@@ -35,7 +35,7 @@ export function int64(value: bigint): number | bigint {
   return BigInt.asIntN(54, value) === value && Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
-export interface ValueForms {
+export interface SparseAndFullValue {
   /** Only the fields in the source. */
   readonly given: Record<string, unknown>;
   /** All fields; missing ones have their defaults. */
@@ -43,7 +43,7 @@ export interface ValueForms {
 }
 
 /** Converts a golden vector's value (bytes in base64, integers as bigint) to the form that the codecs use. */
-export function fromJson(struct: StructSchema, json: object): ValueForms {
+export function fromJson(struct: StructSchema, json: object): SparseAndFullValue {
   const entries = new Map<string, unknown>(Object.entries(json));
   const given: Record<string, unknown> = {};
   const complete: Record<string, unknown> = {};
@@ -94,7 +94,7 @@ const same = (value: unknown): Forms => ({ given: value, complete: value });
  * Copies the `records` fields from a decoded message into a golden vector's value, which lacks them because Kafka
  * prints records as empty.
  */
-export function takeRecords(struct: StructSchema, value: Record<string, unknown>, decoded: object): void {
+export function copyRecordsFields(struct: StructSchema, value: Record<string, unknown>, decoded: object): void {
   const contents = new Map<string, unknown>(Object.entries(decoded));
   for (const { name, type } of struct.fields) {
     const from = contents.get(name);
@@ -103,7 +103,7 @@ export function takeRecords(struct: StructSchema, value: Record<string, unknown>
     const nested = type.kind === "array" ? type.element : type;
     if (nested.kind !== "struct" || !Array.isArray(mine) || !Array.isArray(theirs)) continue;
     for (const [index, each] of mine.entries()) {
-      if (each && theirs[index]) takeRecords(nested.struct, each, theirs[index]);
+      if (each && theirs[index]) copyRecordsFields(nested.struct, each, theirs[index]);
     }
   }
 }

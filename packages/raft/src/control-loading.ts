@@ -4,8 +4,8 @@
  */
 import type { Logger } from "@samsa/env";
 import { batchOffsets, batchPositions, decodeControlRecords } from "./batches.ts";
+import { logReadBytes } from "./committed-batch-dispatcher.ts";
 import type { ControlRecord } from "./control-records.ts";
-import { logReadBytes } from "./listener-feed.ts";
 import { withErrorLocation } from "./metadata-file-error.ts";
 import type { SnapshotId } from "./raft-client.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";

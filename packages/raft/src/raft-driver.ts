@@ -11,6 +11,11 @@ import { channel } from "node:diagnostics_channel";
 import type { Timer, World } from "@samsa/env";
 import { AppendPipeline } from "./append-pipeline.ts";
 import { type BatchPosition, batchBytesMax, buildControlBatch, buildDataBatch } from "./batches.ts";
+import {
+  CommittedBatchDispatcher,
+  type CommittedBatchSource,
+  type LeaderWithEpochStart,
+} from "./committed-batch-dispatcher.ts";
 import { catchUpWithSnapshot, controlRecordsOfLog } from "./control-loading.ts";
 import { controlStateAt, lastKraftVersion } from "./core/control-history.ts";
 import { describeQuorum } from "./core/describe.ts";
@@ -18,7 +23,6 @@ import { readElectionState, writeElectionState } from "./core/election-state.ts"
 import type { Effect, ElectionTimings, Input, RaftState } from "./core/state.ts";
 import { initialRaftState, nextDeadlineMs, step } from "./core/step.ts";
 import { localVoter, staticVoter } from "./core/voter-set.ts";
-import { type AnnouncedLeader, type FeedSource, ListenerFeed } from "./listener-feed.ts";
 import { withErrorLocation } from "./metadata-file-error.ts";
 import { QuorumMember } from "./quorum/quorum-member.ts";
 import { noNetwork, type QuorumNetwork } from "./quorum/quorum-network.ts";
@@ -107,7 +111,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   readonly world: World;
   readonly #options: RaftOptions<T>;
   readonly #pipeline: AppendPipeline;
-  readonly #feeds: ListenerFeed<T>[] = [];
+  readonly #feeds: CommittedBatchDispatcher<T>[] = [];
   /** Appended but not yet committed; bounded by the pipeline's bytes. */
   #uncommitted: CommittedBatch<T>[] = [];
   readonly #snapshotWrites = new Set<Promise<void>>();
@@ -116,7 +120,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   #member: QuorumMember | undefined;
   #deadline: { readonly dueMs: number; readonly timer: Timer } | undefined;
   #state: RaftState;
-  #announced: AnnouncedLeader | undefined;
+  #announced: LeaderWithEpochStart | undefined;
   #snapshots: SnapshotStore | undefined;
   /** The newest snapshot as loaded at startup, kept for the listeners that registered before. */
   #startSnapshot: Promise<LoadedSnapshot<T>> | undefined;
@@ -203,7 +207,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
 
   register(listener: RaftListener<T>): void {
     assert(this.#stopped === undefined, "listeners must register before the shutdown");
-    const feed = new ListenerFeed(listener, this.#feedSource());
+    const feed = new CommittedBatchDispatcher(listener, this.#feedSource());
     this.#feeds.push(feed);
     this.world.clock.defer(() => this.#guarded(() => feed.advance(this.#announced)));
   }
@@ -392,7 +396,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
     return snapshot.id.offset === 0 ? { ...snapshot, batches: [] } : snapshot;
   }
 
-  #feedSource(): FeedSource<T> {
+  #feedSource(): CommittedBatchSource<T> {
     return {
       log: this.#options.log,
       serde: this.#options.serde,

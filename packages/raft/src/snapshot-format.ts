@@ -14,7 +14,7 @@ import type { RecordSerde } from "./serde.ts";
 /** The approximate size of a data batch. Kafka's are up to 8 MiB; smaller ones keep the event loop responsive. */
 const snapshotBatchBytes = 1024 * 1024;
 
-export interface SnapshotHead {
+export interface SnapshotHeader {
   readonly epoch: number;
   readonly lastContainedLogTimestampMs: number;
   /** With 0, neither kraft.version nor voters are written. */
@@ -24,7 +24,7 @@ export interface SnapshotHead {
 
 /** Yields the file's batches in order. `now` returns the timestamp for each. */
 export function* encodeSnapshot<T>(
-  head: SnapshotHead,
+  head: SnapshotHeader,
   batches: Iterable<readonly T[]>,
   serde: RecordSerde<T>,
   now: () => number,
@@ -41,7 +41,7 @@ export function* encodeSnapshot<T>(
   yield buildControlBatch(position(), [{ type: "snapshotFooter" }]);
 }
 
-function recordsOfHead(head: SnapshotHead): ControlRecord[] {
+function recordsOfHead(head: SnapshotHeader): ControlRecord[] {
   const { lastContainedLogTimestampMs, kraftVersion, voters } = head;
   const records: ControlRecord[] = [{ type: "snapshotHeader", lastContainedLogTimestampMs }];
   if (kraftVersion > 0) {

@@ -17,6 +17,6 @@ export { StatementFailed } from "./service/statement-failed.ts";
 export { terminateCluster } from "./service/terminate-cluster.ts";
 export { runTest, type TestOutcome } from "./testing/run-test.ts";
 export { readTestFile } from "./testing/test-file.ts";
-export type { AclLoader, Author, AuthorAuthorizer, TopicUse } from "./users/user.ts";
+export type { AclLoader, Author, AuthorAuthorizer, TopicAccess } from "./users/user.ts";
 export { rowJson } from "./values/json-text.ts";
 export { type SqlType, typeText } from "./values/sql-type.ts";

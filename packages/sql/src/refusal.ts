@@ -5,7 +5,7 @@
 import { SqlError } from "./parser/sql-error.ts";
 import type { Node, TextRange } from "./parser/tree.ts";
 
-export class Refusal extends Error {
+export class StatementError extends Error {
   override readonly name = "Refusal";
   readonly at: TextRange;
 
@@ -20,6 +20,6 @@ export function withSqlErrors<Result>(text: string, work: () => Result): Result 
   try {
     return work();
   } catch (error) {
-    throw error instanceof Refusal ? new SqlError(text, error.at.start, error.message) : error;
+    throw error instanceof StatementError ? new SqlError(text, error.at.start, error.message) : error;
   }
 }

@@ -13,13 +13,13 @@ import type { Session } from "../src/service/engine.ts";
 import type { SqlService } from "../src/service/sql-service.ts";
 import { rowJson } from "../src/values/json-text.ts";
 
-export interface NodeBed {
+export interface TestNodeFixture {
   readonly brokers: string;
   readonly kafka: Kafka;
   readonly directory: string;
 }
 
-export async function startNodeBed(): Promise<NodeBed> {
+export async function startTestNodeFixture(): Promise<TestNodeFixture> {
   const directory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
   const node = await startNode({
     properties: { "group.streams.heartbeat.interval.ms": "100", "group.streams.min.heartbeat.interval.ms": "100" },
@@ -41,7 +41,7 @@ export const fromBeginning: Session = {
 };
 
 /** Returns each row as JSON, sorted. */
-export async function rowsOf(service: SqlService, text: string): Promise<string[]> {
+export async function sortedJsonRows(service: SqlService, text: string): Promise<string[]> {
   const result = await service.query(text, fromBeginning, { signal: new AbortController().signal });
   assert(result.type === "rows");
   const types = result.columns.map(({ type }) => type);

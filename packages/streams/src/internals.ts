@@ -1,5 +1,5 @@
 /** For simulations, which run an application on storage that outlives it, and for SQL. */
-export { runOn } from "./application/run.ts";
+export { runWithWorld } from "./application/run.ts";
 export { awaitTable } from "./dsl/await-table.ts";
 export { onLateRecord } from "./dsl/late-records.ts";
 export { MemoryState } from "./stores/memory/memory-storage.ts";

@@ -10,7 +10,7 @@ import { after } from "node:test";
 import { Kafka } from "@samsa/client";
 import { type RunningNode, startNode } from "samsa";
 
-export interface ApplicationBed {
+export interface ApplicationFixture {
   readonly node: RunningNode;
   readonly kafka: Kafka;
   readonly directory: string;
@@ -19,7 +19,9 @@ export interface ApplicationBed {
 }
 
 /** `properties` are settings of the node, in addition to those that make tests fast. */
-export async function startApplicationBed(properties: Readonly<Record<string, string>> = {}): Promise<ApplicationBed> {
+export async function startApplicationFixture(
+  properties: Readonly<Record<string, string>> = {},
+): Promise<ApplicationFixture> {
   const directory = await mkdtemp(join(tmpdir(), "samsa-streams-"));
   const node = await startNode({
     properties: {

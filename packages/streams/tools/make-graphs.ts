@@ -5,11 +5,11 @@
 import { createSimulation } from "@samsa/env/simulated";
 import { unlimited } from "../src/dsl/aggregations/windows.ts";
 import type { UntilTime } from "../src/dsl/suppress.ts";
-import type { AggregationCall, Call, MapName, TestName, Windows } from "../src/testing/recorded-graph.ts";
+import type { AggregationCall, Call, MapperName, PredicateName, Windows } from "../src/testing/recorded-graph.ts";
 
-const tests: readonly TestName[] = ["hasValue", "hasA", "short", "keyA"];
-const maps: readonly MapName[] = ["same", "twice", "first", "key", "dropA", "both"];
-const foreignKeys: readonly MapName[] = ["first", "first", "key", "dropA"];
+const tests: readonly PredicateName[] = ["hasValue", "hasA", "short", "keyA"];
+const maps: readonly MapperName[] = ["same", "twice", "first", "key", "dropA", "both"];
+const foreignKeys: readonly MapperName[] = ["first", "first", "key", "dropA"];
 const keys = ["a", "a", "b", "c", null];
 const values = ["a", "ba", "cab", "d", "efgh", null];
 const windows: readonly Windows[] = [

@@ -18,13 +18,13 @@ export {
   type RemoteLogRecord,
 } from "./metadata/remote-log-record.ts";
 export { type RemoteSegment, segmentState } from "./metadata/remote-segment.ts";
-export { PacedStore, type StoreQuotas } from "./objects/paced-store.ts";
+export { type StoreQuotas, ThrottledObjectStore } from "./objects/throttled-object-store.ts";
 export { ObjectCache } from "./reading/object-cache.ts";
 export { type RemoteRead, RemoteReader } from "./reading/remote-reader.ts";
 export type { Decryption } from "./reading/stored-segment.ts";
-export { lostLogStart, type OpenTransactions, replacementMarkers } from "./recovery/lost-log.ts";
+export { type OpenTransactions, recoveredLogStart, replacementMarkers } from "./recovery/lost-log.ts";
 export { Recoveries, type RecoveryResponse, type RecoveryState } from "./recovery/recoveries.ts";
+export { RecoveryMetadataWriter } from "./recovery/recovery-metadata-writer.ts";
 export { type SavedSchemas, writeSchemas } from "./recovery/saved-schemas.ts";
-export { StoreClaims } from "./recovery/store-claims.ts";
 export type { TopicToCreate } from "./recovery/topic-recovery.ts";
 export type { RemotePartition } from "./remote-partition.ts";

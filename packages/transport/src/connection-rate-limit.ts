@@ -52,7 +52,7 @@ const keptConnectionsMax = 1000;
  * Connections from addresses that have opened too many. They are not closed at once, because the clients would
  * reconnect immediately.
  */
-export class DelayedCloses {
+export class ThrottledConnectionCloser {
   readonly #clock: Clock;
   readonly #kept = new Set<Connection>();
 

@@ -9,7 +9,7 @@
 import assert from "node:assert";
 import type { BufferPool, Connection, ConnectionOwner, SharedBuffer, World } from "@samsa/env";
 import { decodeResponseHeader, type Encodable, encodeRequestFrame, type MessageCodec, Reader } from "@samsa/protocol";
-import { createReadScratch, FrameReader, type FrameReaderOptions, type FrameReceiver } from "./frame-reader.ts";
+import { createSharedReadBuffer, FrameReader, type FrameReaderOptions, type FrameReceiver } from "./frame-reader.ts";
 import { FrameWriter } from "./frame-writer.ts";
 
 export interface FrameClientOptions {
@@ -47,7 +47,7 @@ export interface FrameClient {
   /** The number of requests that wait for a response. */
   readonly inFlight: number;
   /**
-   * Sends a message and resolves with its response. Rejects with `notWritableCode` if it cannot be encoded, and with
+   * Sends a message and resolves with its response. Rejects with `unencodableRequestCode` if it cannot be encoded, and with
    * ProtocolError if the response cannot be decoded.
    */
   call<Q, R>(api: ApiCodecs<Q, R>, version: number, message: Encodable<Q>): Promise<ReceivedResponse<R>>;
@@ -77,7 +77,7 @@ export const invalidResponseCode = "ERR_NOT_AN_ANSWER";
 /**
  * The code for a request that cannot be encoded in its version. Nothing was sent, and the connection remains usable.
  */
-export const notWritableCode = "ERR_NOT_WRITABLE";
+export const unencodableRequestCode = "ERR_NOT_WRITABLE";
 
 function invalidResponse(message: string): Error {
   return Object.assign(new Error(message), { code: invalidResponseCode });
@@ -124,7 +124,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
     const hasResponse = () => this.#hasResponse;
     return {
       pool,
-      scratch: createReadScratch(),
+      scratch: createSharedReadBuffer(),
       get frameBytesMax() {
         return hasResponse() ? frameBytesMax : firstFrameBytesMax;
       },
@@ -215,7 +215,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
       try {
         return encodeRequestFrame(request, version, id, clientId, message);
       } catch (cause) {
-        throw Object.assign(new Error(messageOf(cause), { cause }), { code: notWritableCode });
+        throw Object.assign(new Error(messageOf(cause), { cause }), { code: unencodableRequestCode });
       }
     });
     try {

@@ -18,13 +18,13 @@ import type {
   WritePart,
 } from "@samsa/env";
 import { ConnectionAdmission, type ConnectionCounts, type ConnectionLimits } from "./connection-admission.ts";
-import { type ConnectionRateLimit, ConnectionThrottle, DelayedCloses } from "./connection-rate-limit.ts";
+import { type ConnectionRateLimit, ConnectionThrottle, ThrottledConnectionCloser } from "./connection-rate-limit.ts";
 import {
-  createReadScratch,
+  createSharedReadBuffer,
   type FrameLimits,
   FrameReader,
   type FrameReceiver,
-  type ReadScratch,
+  type SharedReadBuffer,
 } from "./frame-reader.ts";
 import { FrameWriter } from "./frame-writer.ts";
 import { IdleConnections } from "./idle-connections.ts";
@@ -127,7 +127,7 @@ export async function listenForFrames(
 ): Promise<FrameListener> {
   const connections = new Set<ServerConnection>();
   const waiting = new WaitingConnections();
-  const kept = new DelayedCloses(world.clock);
+  const kept = new ThrottledConnectionCloser(world.clock);
   const admitWaiting = () => {
     while (fullness() === undefined && waiting.letIn(ownerOf));
   };
@@ -146,7 +146,7 @@ export async function listenForFrames(
     world,
     logger: world.logger,
     options,
-    scratch: createReadScratch(),
+    scratch: createSharedReadBuffer(),
     admission: new ConnectionAdmission(options.counts, options.limits, {
       isBetweenBrokers: options.isBetweenBrokers,
       closeIdlest: () => closeIdlest(world, connections),
@@ -194,7 +194,7 @@ interface Shared {
   readonly world: World;
   readonly logger: Logger;
   readonly options: FrameListenerOptions;
-  readonly scratch: ReadScratch;
+  readonly scratch: SharedReadBuffer;
   readonly admission: ConnectionAdmission;
   readonly idle: IdleConnections;
   readonly connections: Set<ServerConnection>;

@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { createBufferPool, type SharedBuffer } from "@samsa/env";
 import fc from "fast-check";
-import { createReadScratch, FrameReader, preallocatedFrameBytesMax } from "./frame-reader.ts";
+import { createSharedReadBuffer, FrameReader, preallocatedFrameBytesMax } from "./frame-reader.ts";
 
 interface Outcome {
   frames: Buffer[];
@@ -22,7 +22,7 @@ function readThrough(
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const outcome: Outcome = { frames: [], reason: undefined };
   const reader = new FrameReader(
-    { pool, scratch: createReadScratch(), frameBytesMax },
+    { pool, scratch: createSharedReadBuffer(), frameBytesMax },
     {
       frame(frame: SharedBuffer) {
         outcome.frames.push(Buffer.from(frame.bytes));
@@ -127,7 +127,7 @@ function fill(reader: FrameReader, stream: Buffer): void {
 test("FrameReader allocates little for a length prefix, and grows the buffer as data arrives", () => {
   const pool = createBufferPool({ bytesMax: 0, poison: true });
   const refusedBecause: string[] = [];
-  const options = { pool, scratch: createReadScratch(), frameBytesMax: 1 << 27 };
+  const options = { pool, scratch: createSharedReadBuffer(), frameBytesMax: 1 << 27 };
   const reader = new FrameReader(options, receiverInto([], refusedBecause, 4 * preallocatedFrameBytesMax));
   const stream = framed([Buffer.alloc(100_000_000, 7)]);
   fill(reader, stream.subarray(0, 100));
@@ -142,7 +142,7 @@ test("FrameReader allocates little for a length prefix, and grows the buffer as 
 
 test("with lower limits FrameReader still delivers whole frames, allocates less and rejects longer ones", () => {
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
-  const options = { pool, scratch: createReadScratch(), frameBytesMax: 1 << 20 };
+  const options = { pool, scratch: createSharedReadBuffer(), frameBytesMax: 1 << 20 };
   const frames: SharedBuffer[] = [];
   const refusedBecause: string[] = [];
   const reader = new FrameReader(options, receiverInto(frames, refusedBecause));
@@ -163,7 +163,7 @@ test("with lower limits FrameReader still delivers whole frames, allocates less 
 
 test("after ignore, FrameReader keeps the buffer that the socket reads into until the connection closes", () => {
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
-  const options = { pool, scratch: createReadScratch(), frameBytesMax: 1 << 20 };
+  const options = { pool, scratch: createSharedReadBuffer(), frameBytesMax: 1 << 20 };
   const frames: SharedBuffer[] = [];
   const reader = new FrameReader(options, receiverInto(frames, []));
   fill(reader, framed([Buffer.alloc(100_000)]).subarray(0, 50_000));

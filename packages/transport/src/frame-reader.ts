@@ -26,12 +26,12 @@ const lengthBytes = 4;
 export const preallocatedFrameBytesMax = 2 * 1024 * 1024;
 
 /** The buffer that any number of connections share for their reads. */
-export interface ReadScratch {
+export interface SharedReadBuffer {
   readonly whole: Buffer;
   readonly short: Buffer;
 }
 
-export function createReadScratch(): ReadScratch {
+export function createSharedReadBuffer(): SharedReadBuffer {
   const whole = Buffer.allocUnsafeSlow(scratchBytes);
   return { whole, short: whole.subarray(0, shortScratchBytes) };
 }
@@ -47,7 +47,7 @@ export interface FrameLimits {
 
 export interface FrameReaderOptions {
   readonly pool: BufferPool;
-  readonly scratch: ReadScratch;
+  readonly scratch: SharedReadBuffer;
   /** A frame with a larger or negative length ends the stream. */
   readonly frameBytesMax: number;
 }

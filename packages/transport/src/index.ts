@@ -8,8 +8,8 @@ export {
   type FrameClient,
   type FrameClientOptions,
   invalidResponseCode,
-  notWritableCode,
   type ReceivedResponse,
+  unencodableRequestCode,
 } from "./frame-client.ts";
 export {
   type FrameConnection,

@@ -1,12 +1,12 @@
 /** One model of values: a value arrives equal, or the difference is reported. */
 export type { Convert, Decode } from "./conversions/compiled.ts";
-export { convert, mismatch } from "./conversions/convert.ts";
+export { convert, findTypeMismatch } from "./conversions/convert.ts";
 export { type DecoderOptions, decoder } from "./conversions/decoder.ts";
-export { encoder, readableType, textPrinter } from "./conversions/encode.ts";
+export { encoder, textPrinter, withReadableEncodings } from "./conversions/encode.ts";
 export * from "./json/exact-number.ts";
 export { type JsonKind, JsonScanner, type NumberMode } from "./json/json-scanner.ts";
 export * from "./json/parse-json.ts";
-export { printJson, textOfPlain } from "./json/print-json.ts";
+export { printJson, printUnquoted } from "./json/print-json.ts";
 export * from "./misfit.ts";
 export * from "./records/envelope.ts";
 export * from "./records/row-reader.ts";
@@ -20,6 +20,6 @@ export * from "./scalars/integers.ts";
 export * from "./scalars/iso-times.ts";
 export * from "./type.ts";
 export * from "./types/connect-names.ts";
-export * from "./types/limit-type.ts";
+export * from "./types/limit-type-size.ts";
 export * from "./types/matching-fields.ts";
 export * from "./types/type-text.ts";

@@ -9,8 +9,8 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
-import { courses } from "./courses.ts";
-import { passSome, shownFrame, waitUntilIdle } from "./drive-figure.ts";
+import { chapterWalkthroughs } from "./chapter-walkthroughs.ts";
+import { advanceTime, shownFrame, waitUntilIdle } from "./drive-figure.ts";
 import { inputMethods, openIntroduction } from "./introduction-under-test.ts";
 
 const heights: Readonly<Record<string, number>> = { 1440: 780, 1024: 768, 390: 844 };
@@ -20,7 +20,7 @@ const travelMs = 600;
 
 mkdirSync(directory, { recursive: true });
 const introduction = await openIntroduction();
-for (const chapter of chapters?.split(",") ?? Object.keys(courses)) {
+for (const chapter of chapters?.split(",") ?? Object.keys(chapterWalkthroughs)) {
   for (const width of widths?.split(",") ?? Object.keys(heights)) {
     test(`screenshots of the chapter ${chapter} are taken at ${width} pixels`, async () => {
       const viewport = { width: Number(width), height: heights[width] ?? 800 };
@@ -42,11 +42,11 @@ async function takeAll(page: Page, name: string): Promise<void> {
   };
   await take(["light", "dark"]);
   const chapter = /#(\w+)/.exec(page.url())?.[1] ?? "";
-  for (const button of courses[chapter]?.buttons ?? []) {
+  for (const button of chapterWalkthroughs[chapter]?.buttons ?? []) {
     const { actions } = await shownFrame(page);
     await inputMethods.pointer(page, button);
     if ((await shownFrame(page)).actions === actions) continue;
-    await passSome(page, travelMs);
+    await advanceTime(page, travelMs);
     await take(["light"]);
     await waitUntilIdle(page);
     const isDone = await page.getByRole("button", { name: "Next", exact: true }).isVisible();

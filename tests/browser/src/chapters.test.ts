@@ -6,11 +6,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chapters, type EngineResponse, readActions, Session } from "@samsa/console/engine";
 import type { Page } from "playwright-core";
+import { chapterWalkthroughs } from "./chapter-walkthroughs.ts";
 import { checkAccess } from "./check-access.ts";
 import { checkPhone } from "./check-phone.ts";
-import { courses } from "./courses.ts";
 import { shownFrame, traceHash, waitUntilIdle, watch } from "./drive-figure.ts";
-import { inputMethods, openIntroduction, type Press } from "./introduction-under-test.ts";
+import { type ButtonPresser, inputMethods, openIntroduction } from "./introduction-under-test.ts";
 
 /** The time that a fast reader needs for a letter. */
 const letterMs = 20;
@@ -24,7 +24,7 @@ for (const chapter of Object.keys(chapters)) {
   for (const way of ["pointer", "keyboard"] as const) {
     test(`the chapter ${chapter} can be completed by ${way}`, async () => {
       const { buttons, consequence } =
-        courses[chapter] ?? assert.fail(`nobody has written down what a reader does in ${chapter}`);
+        chapterWalkthroughs[chapter] ?? assert.fail(`nobody has written down what a reader does in ${chapter}`);
       const page = await introduction.openPage(`#${chapter}`, { viewport: laptop });
       const words = page.locator("section:not([hidden]) details.words");
       assert.equal(await words.getAttribute("open"), null, "the conclusion comes last");
@@ -48,7 +48,7 @@ for (const chapter of Object.keys(chapters)) {
 }
 
 /** Checks that each action is explained at once, and for long enough. */
-async function pressAndWatch(page: Page, press: Press, button: string): Promise<void> {
+async function pressAndWatch(page: Page, press: ButtonPresser, button: string): Promise<void> {
   const before = await shownFrame(page);
   await press(page, button);
   const after = await shownFrame(page);

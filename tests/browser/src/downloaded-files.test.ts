@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { kafkaTool } from "@samsa/interop-tests/targets";
-import { courses } from "./courses.ts";
+import { chapterWalkthroughs } from "./chapter-walkthroughs.ts";
 import { waitUntilIdle } from "./drive-figure.ts";
 import { inputMethods, openIntroduction } from "./introduction-under-test.ts";
 
@@ -18,7 +18,7 @@ after(() => rmSync(directory, { recursive: true }));
 
 test("Kafka's tools read the segment files that the introduction offers for download", async () => {
   const page = await introduction.openPage("#segments");
-  for (const button of courses.segments?.buttons ?? []) {
+  for (const button of chapterWalkthroughs.segments?.buttons ?? []) {
     await inputMethods.pointer(page, button);
     await waitUntilIdle(page);
   }

@@ -4,7 +4,7 @@
  */
 import type { Frame } from "@samsa/console/engine";
 import type { Page } from "playwright-core";
-import { inputMethods, type Press } from "./introduction-under-test.ts";
+import { type ButtonPresser, inputMethods } from "./introduction-under-test.ts";
 
 interface ShownFigure {
   readonly frame: Frame;
@@ -15,7 +15,7 @@ interface ShownFigure {
 }
 
 /** A caption that disappeared without an action of the reader. */
-export interface PassingCaption {
+export interface TransientCaption {
   readonly text: string;
   /** How long it was visible, in the figure's time. */
   readonly shownMs: number;
@@ -26,15 +26,15 @@ const openFigure = "section:not([hidden]) samsa-figure";
 /** The engine's state when nothing moves any more. Ends each pause with `press`. */
 export async function waitUntilIdle<State = unknown>(
   page: Page,
-  press: Press = inputMethods.pointer,
+  press: ButtonPresser = inputMethods.pointer,
 ): Promise<Frame<State>> {
   await watch(page, press);
   return shownFrame(page);
 }
 
 /** Like `waitUntilIdle`, but returns the captions that disappeared by themselves. */
-export async function watch(page: Page, press: Press = inputMethods.pointer): Promise<PassingCaption[]> {
-  const captions: PassingCaption[] = [];
+export async function watch(page: Page, press: ButtonPresser = inputMethods.pointer): Promise<TransientCaption[]> {
+  const captions: TransientCaption[] = [];
   for (;;) {
     const { isPaused, passing } = await passUntilPause(page);
     captions.push(...passing);
@@ -43,7 +43,7 @@ export async function watch(page: Page, press: Press = inputMethods.pointer): Pr
   }
 }
 
-function passUntilPause(page: Page): Promise<{ readonly isPaused: boolean; readonly passing: PassingCaption[] }> {
+function passUntilPause(page: Page): Promise<{ readonly isPaused: boolean; readonly passing: TransientCaption[] }> {
   return page.locator(openFigure).evaluate(async (element: unknown) => {
     const figure = element as ShownFigure;
     const stepMs = 100;
@@ -71,7 +71,7 @@ export async function shownFrame<State = unknown>(page: Page): Promise<Frame<Sta
 }
 
 /** Lets this much of the reader's time pass, at most up to a pause. */
-export async function passSome(page: Page, ms: number): Promise<void> {
+export async function advanceTime(page: Page, ms: number): Promise<void> {
   await page.locator(openFigure).evaluate(async (element: unknown, passedMs) => {
     for (let at = 0; at < passedMs; at += 100) await (element as ShownFigure).pass(100);
   }, ms);

@@ -73,11 +73,11 @@ async function refusingServer(open: AsyncDisposableStack): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-export type Press = (page: Page, name: string) => Promise<void>;
+export type ButtonPresser = (page: Page, name: string) => Promise<void>;
 
-const byPointer: Press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+const byPointer: ButtonPresser = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
-const byKeyboard: Press = async (page, name) => {
+const byKeyboard: ButtonPresser = async (page, name) => {
   // The button that continues already has the focus.
   if (name !== "Go on") await tabTo(page, name);
   await page.keyboard.press("Enter");

@@ -25,7 +25,7 @@ export interface Partition {
   readonly partition: number;
 }
 
-export interface ProduceAnswer {
+export interface ProduceResult {
   readonly errorCode: number;
   readonly baseOffset: number;
 }
@@ -41,7 +41,7 @@ export async function produce(
   { topic, partition }: Partition,
   records: Buffer,
   acks: 1 | -1,
-): Promise<ProduceAnswer> {
+): Promise<ProduceResult> {
   const topicData = [{ name: topic, partitionData: [{ index: partition, records }] }];
   // Any name will do: no coordinator knows this transaction.
   const transactionalId = recordBatch.isTransactional(records, 0) ? "by-hand" : null;
@@ -57,7 +57,7 @@ export interface AbortedTransaction {
   readonly firstOffset: number;
 }
 
-export interface FetchAnswer {
+export interface FetchResult {
   readonly errorCode: number;
   readonly highWatermark: number;
   readonly lastStableOffset: number;
@@ -72,7 +72,7 @@ export async function fetch(
   offset: number,
   bytesMax: number,
   options: { readonly readCommitted?: boolean } = {},
-): Promise<FetchAnswer> {
+): Promise<FetchResult> {
   const asked = { partition, fetchOffset: offset, partitionMaxBytes: bytesMax, currentLeaderEpoch: -1 };
   const body = await connection.request(fetchRequest, fetchVersion, {
     maxWaitMs: 0,

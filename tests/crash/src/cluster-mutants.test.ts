@@ -67,8 +67,8 @@ const mutants: readonly ClusterMutant[] = [
       },
       {
         file: "packages/broker/src/partitions/partitions.ts",
-        from: "if (!waitsForLeader(partition, image, { nodeId, directoryId }))",
-        to: "if (waitsForLeader !== undefined)",
+        from: "if (!isDirectoryAssignmentDeferred(partition, image, { nodeId, directoryId }))",
+        to: "if (isDirectoryAssignmentDeferred !== undefined)",
       },
     ],
     scenario: cluster,

@@ -8,14 +8,14 @@ import { createTopics, type TopicToCreate } from "@samsa/interop-tests/admin";
 import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-connection";
 import { unverifiedTransactions } from "@samsa/interop-tests/raw-log-requests";
 import { type NodeSetup, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
-import { Administrator } from "./administrator.ts";
 import { newProducerId, topicNames } from "./calls.ts";
-import { type Aim, CrashingNode } from "./crashing-node.ts";
+import { CrashingNode, type CrashPoint } from "./crashing-node.ts";
 import { KeyedLedger } from "./keyed-ledger.ts";
 import { LedgerError, PartitionLedger } from "./ledger.ts";
 import { checkPartitionFiles } from "./partition-files.ts";
 import { LoadProducer } from "./producer.ts";
 import type { Random } from "./random.ts";
+import { TopicChurnClient } from "./topic-churn-client.ts";
 import { TransactionLedger } from "./transaction-ledger.ts";
 import { TransactionalProducer } from "./transactional-producer.ts";
 import { logEndOffset, sample, type WatchedPartition, walk } from "./walk.ts";
@@ -76,7 +76,7 @@ export interface RoundResult {
 
 export interface Round {
   /** If omitted, the node is killed from outside after `loadMs` of load. */
-  readonly aim?: Aim | undefined;
+  readonly aim?: CrashPoint | undefined;
   readonly loadMs: number;
 }
 
@@ -88,7 +88,7 @@ export class CrashScenario {
   readonly #random: Random;
   readonly #startMs = Date.now();
   readonly #producers: (LoadProducer | TransactionalProducer)[] = [];
-  readonly #administrator = new Administrator();
+  readonly #administrator = new TopicChurnClient();
   #node: CrashingNode | undefined;
 
   private constructor(setup: NodeSetup, options: { bundle: string; recorder: string; random: Random }) {
@@ -151,7 +151,7 @@ export class CrashScenario {
     );
   }
 
-  async #start(aim: Aim | undefined): Promise<CrashingNode> {
+  async #start(aim: CrashPoint | undefined): Promise<CrashingNode> {
     const node = CrashingNode.spawn({ bundle: this.#bundle, recorder: this.#recorder, setup: this.setup, aim });
     this.#node = node;
     await node.ready();
@@ -179,7 +179,7 @@ export class CrashScenario {
   }
 
   /** Kills the node during a start. Returns false if it was ready before the aimed call, and was killed then. */
-  async killedStart(aim: Aim): Promise<{ readonly hit: boolean; readonly underWay: readonly string[] }> {
+  async killedStart(aim: CrashPoint): Promise<{ readonly hit: boolean; readonly underWay: readonly string[] }> {
     const options = { bundle: this.#bundle, recorder: this.#recorder, setup: this.setup };
     const node = CrashingNode.spawn({ ...options, aim: { ...aim, fromStart: true } });
     this.#node = node;

@@ -5,7 +5,7 @@ import { type Daemon, startDaemon } from "@samsa/interop-tests/processes";
 import type { NodeSetup } from "@samsa/interop-tests/targets";
 
 /** A kind of call (`call-kinds.ts`) at which the node kills itself. */
-export interface Aim {
+export interface CrashPoint {
   readonly kind: string;
   readonly when: "before" | "torn" | "after";
   /** The number of the call among those of its kind. */
@@ -18,7 +18,7 @@ export interface CrashingNodeOptions {
   readonly bundle: string;
   readonly recorder: string;
   readonly setup: NodeSetup;
-  readonly aim?: Aim | undefined;
+  readonly aim?: CrashPoint | undefined;
 }
 
 export class CrashingNode {

@@ -22,9 +22,9 @@ interface StoredBatch {
 }
 
 /** How the last process ended. */
-export type Ending = "clean stop" | "kill" | "power cut";
+export type ShutdownKind = "clean stop" | "kill" | "power cut";
 
-const lossOf: Record<Ending, InvariantName> = {
+const lossOf: Record<ShutdownKind, InvariantName> = {
   "clean stop": "clean stop loses nothing",
   kill: "kill loses nothing",
   "power cut": "power cut keeps what was flushed",
@@ -110,7 +110,11 @@ export class DiskModel {
    * Updates the model with the log found after a start: batch ids with their offsets, from the batch at
    * `logStartOffset` on.
    */
-  started(ending: Ending, found: readonly { readonly id: number; readonly baseOffset: number }[], end: number): void {
+  started(
+    ending: ShutdownKind,
+    found: readonly { readonly id: number; readonly baseOffset: number }[],
+    end: number,
+  ): void {
     const before = this.#stored;
     const kept = ending === "power cut" ? this.flushedTo : this.endOffset;
     this.#holds(lossOf[ending], end >= kept, () => `the log ends at ${end}, before ${kept} of ${this.endOffset}`);

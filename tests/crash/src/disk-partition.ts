@@ -7,7 +7,7 @@ import type { LogStore, PartitionLog, ReadResult } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, readRecords, recordBatch } from "@samsa/protocol/records";
 import type { InvariantChecks } from "./disk-invariants.ts";
-import { DiskModel, type Ending, type ModelBatch } from "./disk-model.ts";
+import { DiskModel, type ModelBatch, type ShutdownKind } from "./disk-model.ts";
 import { checkFiles } from "./partition-files.ts";
 import type { Random } from "./random.ts";
 
@@ -16,7 +16,7 @@ const readBytesMax = 1 << 20;
 const valueBytesMax = 700;
 
 /** What a run provides to its partitions. */
-export interface DiskSurroundings {
+export interface DiskRunContext {
   readonly random: Random;
   readonly checks: InvariantChecks;
   settle<T>(promise: Promise<T>): Promise<T>;
@@ -40,7 +40,7 @@ export class DiskPartition {
   readonly topic: string;
   readonly partition: number;
   readonly model: DiskModel;
-  readonly #around: DiskSurroundings;
+  readonly #around: DiskRunContext;
   readonly #producers: readonly Producer[] = producerIds.map((producerId) => ({
     producerId,
     next: 0,
@@ -51,7 +51,7 @@ export class DiskPartition {
   readonly #underWay = new Set<Promise<void>>();
   #log: PartitionLog | undefined;
 
-  constructor(topic: string, partition: number, around: DiskSurroundings) {
+  constructor(topic: string, partition: number, around: DiskRunContext) {
     this.topic = topic;
     this.partition = partition;
     this.#around = around;
@@ -253,7 +253,7 @@ export class DiskPartition {
   }
 
   /** Reads everything after a start. */
-  async started(ending: Ending): Promise<void> {
+  async started(ending: ShutdownKind): Promise<void> {
     const found: { id: number; baseOffset: number }[] = [];
     const { checks } = this.#around;
     const { logStartOffset, logEndOffset } = this.log;
@@ -281,7 +281,7 @@ export class DiskPartition {
    * Each producer continues after its last batch in the log, and retries that batch to check that it is detected as a
    * duplicate.
    */
-  async #takeUpProducers(ending: Ending): Promise<void> {
+  async #takeUpProducers(ending: ShutdownKind): Promise<void> {
     for (const producer of this.#producers) {
       const last = this.model.lastOf(producer.producerId);
       const entry = this.log.activeProducers.find(({ producerId }) => producerId === producer.producerId);
@@ -302,7 +302,7 @@ export class DiskPartition {
     }
   }
 
-  #goesOn(condition: boolean, { producerId, next, lastError }: Producer, ending: Ending): void {
+  #goesOn(condition: boolean, { producerId, next, lastError }: Producer, ending: ShutdownKind): void {
     this.#around.checks.holds(
       "sequences go on",
       condition,

@@ -6,8 +6,8 @@ import type { BufferPool, World } from "@samsa/env";
 import { createBufferPool, createSimulation, type Simulation } from "@samsa/env/simulated";
 import { defaultLogConfig, type LogConfig, LogStore } from "@samsa/log";
 import { InvariantChecks, type InvariantCounts } from "./disk-invariants.ts";
-import type { Ending } from "./disk-model.ts";
-import { DiskPartition, type DiskSurroundings } from "./disk-partition.ts";
+import type { ShutdownKind } from "./disk-model.ts";
+import { DiskPartition, type DiskRunContext } from "./disk-partition.ts";
 import { createRandom, type Random } from "./random.ts";
 
 const host = "disk";
@@ -22,7 +22,7 @@ const clusterId = "vQ2leTyNSiq5v2Bf6-Ir4Q";
 export interface DiskRunResult {
   readonly faults: Readonly<Record<string, number>>;
   readonly invariants: InvariantCounts;
-  readonly endings: Readonly<Record<Ending, number>>;
+  readonly endings: Readonly<Record<ShutdownKind, number>>;
 }
 
 /** Each reading of the clock takes time, so all calls seem slow and use the thread pool. */
@@ -38,10 +38,10 @@ function slowWorld(world: World): World {
   return { ...world, clock: slowClock };
 }
 
-class DiskRun implements DiskSurroundings {
+class DiskRun implements DiskRunContext {
   readonly random: Random;
   readonly checks = new InvariantChecks();
-  readonly endings: Record<Ending, number> = { "clean stop": 0, kill: 0, "power cut": 0 };
+  readonly endings: Record<ShutdownKind, number> = { "clean stop": 0, kill: 0, "power cut": 0 };
   readonly simulation: Simulation;
   readonly #isSlow: boolean;
   readonly #config: LogConfig;
@@ -172,7 +172,7 @@ class DiskRun implements DiskSurroundings {
    * later start reads it, considers it valid and cannot make it durable. Neither Samsa nor Apache Kafka can detect
    * that.
    */
-  #someEnding(): Ending {
+  #someEnding(): ShutdownKind {
     const ending = this.random.pick(["clean stop", "kill", "kill", "power cut", "power cut", "power cut"] as const);
     return ending === "power cut" && this.simulation.faultCounts["file-sync-failed"] > 0 ? "kill" : ending;
   }
@@ -239,7 +239,7 @@ class DiskRun implements DiskSurroundings {
   }
 
   /** Ends the process, starts the next one on a working disk, and compares it with the models. */
-  async #end(ending: Ending): Promise<void> {
+  async #end(ending: ShutdownKind): Promise<void> {
     this.endings[ending]++;
     this.#directoriesFailAlone();
     if (ending === "clean stop") await this.#stop();

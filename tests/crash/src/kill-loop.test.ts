@@ -11,7 +11,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bundleFlightRecorder, bundleSamsa } from "./bundle.ts";
 import { CrashScenario } from "./crash-scenario.ts";
-import type { Aim } from "./crashing-node.ts";
+import type { CrashPoint } from "./crashing-node.ts";
 import { Histogram } from "./histogram.ts";
 import { chosenSeed, createRandom, type Random } from "./random.ts";
 
@@ -19,7 +19,7 @@ const kills = Number(process.env.SAMSA_CRASH_KILLS ?? 104);
 const everyNthStartIsKilled = 8;
 
 /** Calls under load at which the node is killed, with the maximum number of calls of the kind before that. */
-const aims: readonly (Omit<Aim, "count"> & { readonly countMax: number })[] = [
+const aims: readonly (Omit<CrashPoint, "count"> & { readonly countMax: number })[] = [
   { kind: "append", when: "torn", countMax: 200 },
   { kind: "append", when: "before", countMax: 200 },
   { kind: "append", when: "after", countMax: 200 },
@@ -54,7 +54,7 @@ const mustBeHit = ["append", "roll", "flush", "checkpoint", "metadata append", "
 const furtherRoundsMax = 5;
 
 /** Calls of a start after a kill. */
-const startAims: readonly Aim[] = [
+const startAims: readonly CrashPoint[] = [
   { kind: "cut", when: "before", count: 1 },
   { kind: "index", when: "torn", count: 1 },
   { kind: "index", when: "after", count: 3 },
@@ -67,7 +67,7 @@ const startAims: readonly Aim[] = [
   { kind: "checkpoint", when: "after", count: 1 },
 ];
 
-function aimOf(random: Random, kill: number): Aim | undefined {
+function aimOf(random: Random, kill: number): CrashPoint | undefined {
   if (kill % 2 === 0) return undefined;
   const aim = aims[(kill >> 1) % aims.length];
   return aim && { kind: aim.kind, when: aim.when, count: 1 + random.integer(aim.countMax) };
@@ -85,7 +85,7 @@ test("after any kill, the log has every acknowledged record once and in order, a
   const startHistogram = new Histogram();
   let removed = { records: 0, tombstones: 0 };
   const total = { acknowledged: 0, unanswered: 0, found: 0, aimed: 0 };
-  const round = async (aim: Aim | undefined): Promise<void> => {
+  const round = async (aim: CrashPoint | undefined): Promise<void> => {
     const result = await scenario.round({ aim, loadMs: 30 + random.integer(150) });
     assert(result.unanswered > 0, "the kill landed with requests in flight");
     histogram.add(result.underWay);

@@ -21,7 +21,7 @@ export const mutants: readonly Mutant[] = [
              if (completion !== undefined) this.#state.context.world.clock.defer(() => completion.done(completion.result));`,
       },
       {
-        file: `${log}/appending/write-turns.ts`,
+        file: `${log}/appending/append-coalescer.ts`,
         from: "this.#clock.defer(this.#write);",
         to: "this.#clock.setTimer(3, this.#write);",
       },

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createTopics } from "@samsa/interop-tests/admin";
 import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-connection";
 import { type NodeSetup, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
-import { batchesOf, fetch, newProducerId, type ProduceAnswer, produce } from "./calls.ts";
+import { batchesOf, fetch, newProducerId, type ProduceResult, produce } from "./calls.ts";
 import { CrashingNode } from "./crashing-node.ts";
 import { LedgerError } from "./ledger.ts";
 import { checkPartitionFiles } from "./partition-files.ts";
@@ -82,7 +82,7 @@ export class ProbeNode {
     return batchOf(maker, number, 1);
   }
 
-  send(batch: Buffer): Promise<ProduceAnswer> {
+  send(batch: Buffer): Promise<ProduceResult> {
     return produce(this.#requests, partition, batch, -1);
   }
 

@@ -324,7 +324,7 @@ function installPostgresServer(): void {
   });
 }
 
-export type Need =
+export type Prerequisite =
   | "kafka"
   | "newer-kafka"
   | "kafka-connect"
@@ -350,7 +350,7 @@ export type Need =
   | "spark"
   | "tiered-plug-in";
 
-export function install(needs: readonly Need[]): void {
+export function install(needs: readonly Prerequisite[]): void {
   mkdirSync(cacheDirectory, { recursive: true });
   for (const need of needs) {
     const startedMs = Date.now();

@@ -10,11 +10,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { globSync } from "node:fs";
 import { join } from "node:path";
-import { install, type Need } from "./install.ts";
+import { install, type Prerequisite } from "./install.ts";
 
 interface Suite {
   readonly name: string;
-  readonly needs: readonly Need[];
+  readonly needs: readonly Prerequisite[];
   readonly brokers: readonly ("samsa" | "apache-kafka")[];
   /** Runs before each landing, so it must take minutes at most. */
   readonly core?: true;
@@ -29,7 +29,7 @@ const tests = join(import.meta.dirname, "..", "..");
 /** Some file names exist in several of these; the first folder has precedence. */
 const folders = ["interop", "crash", "simulation", "../packages/connect", "../packages/samsa"];
 const both = ["samsa", "apache-kafka"] as const;
-const everyClient: readonly Need[] = ["kafka", "kcat", "python", "franz", "java-clients"];
+const everyClient: readonly Prerequisite[] = ["kafka", "kcat", "python", "franz", "java-clients"];
 const suites: readonly Suite[] = [
   { name: "installed-package", needs: [], brokers: ["samsa"], core: true },
   { name: "client-matrix", needs: ["kafka", "kcat", "python", "franz"], brokers: both, core: true },

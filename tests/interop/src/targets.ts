@@ -84,14 +84,14 @@ export function kafkaTool(
   return run(command, all, options);
 }
 
-export interface ToolAnswer {
+export interface ToolResult {
   /** The tool's stdout and stderr. */
   readonly text: string;
   readonly exitCode: number;
 }
 
 /** Runs a tool that may exit with code 1. */
-export async function askKafkaTool(mainClass: string, args: readonly string[], input?: string): Promise<ToolAnswer> {
+export async function runKafkaTool(mainClass: string, args: readonly string[], input?: string): Promise<ToolResult> {
   const result = await kafkaTool(mainClass, args, { exitCodes: [0, 1], ...(input === undefined ? {} : { input }) });
   return { text: result.stdout.toString() + result.stderr, exitCode: result.exitCode };
 }

@@ -33,7 +33,7 @@ const pairs = {
 
 export type Apis = { readonly [Name in keyof typeof pairs]: (typeof pairs)[Name] & { readonly version: number } };
 
-export function drawApis(random: Random): Apis {
+export function randomApiVersions(random: Random): Apis {
   const draw = <Pair extends { readonly versions: readonly number[] }>(pair: Pair) => ({
     ...pair,
     version: pair.versions[random.integer(pair.versions.length)] ?? 0,

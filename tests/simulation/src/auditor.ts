@@ -1,12 +1,12 @@
 /** Reads every log from the first record to the end, as any client could, while there are no writes. */
 import assert from "node:assert";
 import { errorCode } from "@samsa/protocol";
-import { earliestTimestamp, latestTimestamp, listOffset } from "./administrator.ts";
-import { type Client, NoAnswerError } from "./client.ts";
+import { type Client, NoResponseError } from "./client.ts";
 import { offsetsWithoutGaps } from "./invariants.ts";
 import type { PartitionLedger } from "./ledger.ts";
 import { takeRecords } from "./reader.ts";
 import type { SentRecord } from "./sent-records.ts";
+import { earliestTimestamp, latestTimestamp, listOffset } from "./topic-churn-client.ts";
 import type { Workload } from "./workload.ts";
 
 const attemptsMax = 200;
@@ -34,7 +34,7 @@ export class Auditor {
       try {
         await this.#read(ledger, position);
       } catch (error) {
-        if (!(error instanceof NoAnswerError)) throw error;
+        if (!(error instanceof NoResponseError)) throw error;
       }
     }
   }
@@ -102,7 +102,7 @@ export class Auditor {
         const result = await attempt();
         if (result !== undefined) return result;
       } catch (error) {
-        if (!(error instanceof NoAnswerError)) throw error;
+        if (!(error instanceof NoResponseError)) throw error;
       }
       await this.#client.sleep(retryPauseMs);
     }

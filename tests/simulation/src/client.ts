@@ -2,7 +2,7 @@
  * A minimal client: one connection with one request at a time. It reconnects when the connection is closed.
  *
  * Invariants: a request always settles, either with its response or, if the connection was closed or the time is up,
- * with `NoAnswerError`, after which its effect is unknown; a response's buffer is released as soon as it has been read.
+ * with `NoResponseError`, after which its effect is unknown; a response's buffer is released as soon as it has been read.
  */
 import type { BufferPool, SharedBuffer, World } from "@samsa/env";
 import { decodeResponseHeader, type Encodable, encodeRequestFrame, type MessageCodec, Reader } from "@samsa/protocol";
@@ -13,8 +13,8 @@ import type { Pending } from "./pending.ts";
 const frameBytesMax = 16_777_216;
 const reconnectPauseMs = 40;
 
-export class NoAnswerError extends Error {
-  override readonly name = "NoAnswerError";
+export class NoResponseError extends Error {
+  override readonly name = "NoResponseError";
 }
 
 export interface Api<Request, Response> {
@@ -47,7 +47,7 @@ export class Client {
 
   /**
    * `encode` is called when the connection is open, just before the request is sent. `read` must copy what it needs
-   * from the response, whose buffers are released afterwards. Rejects with `NoAnswerError`.
+   * from the response, whose buffers are released afterwards. Rejects with `NoResponseError`.
    */
   async request<Request, Response, T>(
     api: Api<Request, Response>,
@@ -110,7 +110,7 @@ export class Client {
       let settled = false;
       const giveUp = (reason: string): void => {
         settled = true;
-        reject(new NoAnswerError(reason));
+        reject(new NoResponseError(reason));
       };
       const timer = world.clock.setTimer(timeoutMs, () => {
         giveUp("the time was up");

@@ -44,7 +44,12 @@ export function offsetsWithoutGaps(log: string, expected: number, offset: number
 }
 
 /** Every record that is read was sent, and is unchanged. */
-export function noneInvented(log: string, offset: number, sent: SentRecord | undefined, found: SentRecord): void {
+export function noUnsentRecordAppears(
+  log: string,
+  offset: number,
+  sent: SentRecord | undefined,
+  found: SentRecord,
+): void {
   assert(sent !== undefined, `none invented: ${log} has at ${offset} what nobody sent: ${found.id}`);
   const isSame =
     found.value === sent.value &&
@@ -55,7 +60,7 @@ export function noneInvented(log: string, offset: number, sent: SentRecord | und
 }
 
 /** A batch that was refused permanently is not in the log, unless the storage failed. */
-export function refusedIsNotThere(log: string, offset: number, batch: SentBatch): void {
+export function rejectedRecordsAreAbsent(log: string, offset: number, batch: SentBatch): void {
   assert(batch.outcome !== "refused", `refused is not there: ${log} has at ${offset} a record of a refused batch`);
 }
 
@@ -82,7 +87,7 @@ export function producerIdsAreNew(given: ReadonlySet<number>, producerId: number
 }
 
 /** The offset found by timestamp is that of the first record with at least that timestamp. */
-export function firstByTime(
+export function timestampLookupsAreCorrect(
   log: string,
   wanted: number,
   found: { readonly offset: number; readonly timestamp: number },
@@ -159,7 +164,7 @@ function lasting(image: MetadataImage, undecided: ReadonlySet<string>, places: R
 }
 
 /** A topic whose creation was acknowledged exists with that id; one whose deletion was acknowledged does not. */
-export function answeredTopicsAreKept(
+export function acknowledgedTopicsAreKept(
   image: MetadataImage,
   answered: ReadonlyMap<string, string | undefined>,
   undecided: ReadonlySet<string>,
@@ -199,7 +204,7 @@ export function everythingIsRead(log: string, position: number, logEnd: number):
 }
 
 /** Every kind of fault has occurred, so the run was meaningful. */
-export function everyFaultMet(counts: Readonly<Record<FaultKind, number>>): void {
+export function everyFaultWasInjected(counts: Readonly<Record<FaultKind, number>>): void {
   const missing = faultKinds.filter((kind) => counts[kind] === 0);
   assert.deepEqual(missing, [], "every fault met");
 }

@@ -11,10 +11,10 @@ import {
   acknowledgedIsKept,
   acknowledgedOffsetsRise,
   flushedIsKept,
-  noneInvented,
+  noUnsentRecordAppears,
   offsetsKeepTheirRecords,
   orderKept,
-  refusedIsNotThere,
+  rejectedRecordsAreAbsent,
 } from "./invariants.ts";
 import { fromRead, type SentBatch, type SentRecord } from "./sent-records.ts";
 
@@ -82,8 +82,8 @@ export class PartitionLedger {
   read(record: Record): SentRecord {
     const found = fromRead(record);
     const sent = this.#sent.get(found.id);
-    noneInvented(this.name, record.offset, sent?.record, found);
-    if (sent !== undefined) refusedIsNotThere(this.name, record.offset, sent.batch);
+    noUnsentRecordAppears(this.name, record.offset, sent?.record, found);
+    if (sent !== undefined) rejectedRecordsAreAbsent(this.name, record.offset, sent.batch);
     this.#learn(record.offset, found);
     return found;
   }

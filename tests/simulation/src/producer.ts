@@ -7,7 +7,7 @@
  */
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch } from "@samsa/protocol/records";
-import { type Client, NoAnswerError } from "./client.ts";
+import { type Client, NoResponseError } from "./client.ts";
 import { producerIdsAreNew } from "./invariants.ts";
 import type { PartitionLedger } from "./ledger.ts";
 import { recordToSend, type SentBatch, type SentRecord, toWrite } from "./sent-records.ts";
@@ -30,7 +30,7 @@ interface Outcome {
   readonly powerCuts: number;
 }
 
-/** `batch` is called when the request is sent. Rejects with `NoAnswerError`. */
+/** `batch` is called when the request is sent. Rejects with `NoResponseError`. */
 async function produce(
   workload: Workload,
   client: Client,
@@ -93,7 +93,7 @@ export async function runPlainProducer(workload: Workload, client: Client): Prom
       else if (!mayBeStored(outcome)) batch.outcome = "refused";
       if (outcome.error !== errorCode.NONE) await client.sleep(retryPauseMs);
     } catch (error) {
-      if (!(error instanceof NoAnswerError)) throw error;
+      if (!(error instanceof NoResponseError)) throw error;
       workload.counts.requestsWithoutAnswer++;
     }
   }
@@ -178,7 +178,7 @@ class IdempotentProducer {
     try {
       return await produce(this.#workload, this.#client, ledger, batch);
     } catch (error) {
-      if (!(error instanceof NoAnswerError)) throw error;
+      if (!(error instanceof NoResponseError)) throw error;
       this.#workload.counts.requestsWithoutAnswer++;
       return undefined;
     }
@@ -193,7 +193,7 @@ class IdempotentProducer {
           (response) => (response.errorCode === errorCode.NONE ? Number(response.producerId) : -1),
         );
       } catch (error) {
-        if (!(error instanceof NoAnswerError)) throw error;
+        if (!(error instanceof NoResponseError)) throw error;
       }
       if (this.#producerId < 0) await this.#client.sleep(retryPauseMs);
     }

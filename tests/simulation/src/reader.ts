@@ -7,7 +7,7 @@ import { type Encodable, errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { FetchResponse, FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
 import { endOfBatch, readRecords } from "@samsa/protocol/records";
-import { type Client, NoAnswerError } from "./client.ts";
+import { type Client, NoResponseError } from "./client.ts";
 import { offsetsWithoutGaps } from "./invariants.ts";
 import type { PartitionLedger } from "./ledger.ts";
 import type { SentRecord } from "./sent-records.ts";
@@ -76,7 +76,7 @@ export class Reader {
         const isGood = await this.#fetch();
         if (!isGood) await this.#client.sleep(retryPauseMs);
       } catch (error) {
-        if (!(error instanceof NoAnswerError)) throw error;
+        if (!(error instanceof NoResponseError)) throw error;
         this.#workload.counts.requestsWithoutAnswer++;
         this.#beginSession();
       }

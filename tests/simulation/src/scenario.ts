@@ -6,17 +6,17 @@
  */
 import { createBufferPool, type Logger, type World } from "@samsa/env";
 import { createSimulation, type FaultKind, type Simulation } from "@samsa/env/simulated";
-import { Administrator } from "./administrator.ts";
-import { drawApis } from "./apis.ts";
+import { randomApiVersions } from "./apis.ts";
 import { Auditor } from "./auditor.ts";
 import { Client } from "./client.ts";
-import { Disturbances } from "./disturbances.ts";
+import { FaultSchedule } from "./fault-schedule.ts";
 import { type Gate, openGate } from "./gate.ts";
-import { everyFaultMet, everythingIsRead, noBufferHeld, nothingLeftHanging } from "./invariants.ts";
+import { everyFaultWasInjected, everythingIsRead, noBufferHeld, nothingLeftHanging } from "./invariants.ts";
 import { Pending } from "./pending.ts";
 import { runIdempotentProducer, runPlainProducer } from "./producer.ts";
 import { Reader } from "./reader.ts";
 import { SimulatedNode } from "./simulated-node.ts";
+import { TopicChurnClient } from "./topic-churn-client.ts";
 import { Workload, type WorkloadCounts } from "./workload.ts";
 
 const nodeHost = "node";
@@ -60,7 +60,7 @@ class Scenario {
     this.#seed = seed;
     this.#simulation = createSimulation({ seed, logger: (host) => this.#loggerOf(host, options.logger) });
     const { random } = this.#director;
-    this.#workload = new Workload(random, drawApis(random));
+    this.#workload = new Workload(random, randomApiVersions(random));
     const directories = random.integer(2) === 0 ? ["/data"] : ["/data", "/more-data"];
     this.#node = new SimulatedNode(this.#simulation, { host: nodeHost, directories, pending: this.#pending });
   }
@@ -72,7 +72,7 @@ class Scenario {
     await simulation.settle(this.#run(), { eventsMax });
     nothingLeftHanging(this.#pending, await simulation.run({ eventsMax }));
     noBufferHeld(this.#pool, "by the clients");
-    everyFaultMet(simulation.faultCounts);
+    everyFaultWasInjected(simulation.faultCounts);
     return {
       seed: this.#seed,
       hash: simulation.traceHash(),
@@ -93,12 +93,12 @@ class Scenario {
     const workload = this.#workload;
     const node = this.#node;
     const auditor = new Auditor(workload, this.#client("readers", "auditor", openGate));
-    const administrator = new Administrator(workload, this.#client("producers", "administrator"));
+    const administrator = new TopicChurnClient(workload, this.#client("producers", "administrator"));
     const reader = new Reader(workload, this.#client("readers", "reader"));
     const rereader = new Auditor(workload, this.#client("readers", "rereader"));
     const sleep = (delayMs: number) =>
       new Promise<void>((resolve) => void this.#director.clock.setTimer(delayMs, resolve));
-    const disturbances = new Disturbances({ simulation, node, workload, auditor, clientHosts, sleep });
+    const disturbances = new FaultSchedule({ simulation, node, workload, auditor, clientHosts, sleep });
 
     await node.format();
     await node.start();
@@ -122,7 +122,7 @@ class Scenario {
   }
 
   /** Runs every fault scenario once, in an order that the seed determines. */
-  async #disturb(disturbances: Disturbances): Promise<void> {
+  async #disturb(disturbances: FaultSchedule): Promise<void> {
     const left = [...disturbances.all];
     await disturbances.work({ min: 50, max: 300 });
     while (left.length > 0) {
@@ -134,7 +134,7 @@ class Scenario {
   }
 
   /** Reads and checks everything again, before and after a clean restart. */
-  async #finish(disturbances: Disturbances, auditor: Auditor, reader: Reader): Promise<void> {
+  async #finish(disturbances: FaultSchedule, auditor: Auditor, reader: Reader): Promise<void> {
     const node = this.#node;
     const workload = this.#workload;
     await auditor.audit();

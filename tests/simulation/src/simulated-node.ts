@@ -12,14 +12,19 @@ import { type BufferPool, createBufferPool } from "@samsa/env";
 import type { Simulation } from "@samsa/env/simulated";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
-import { answeredTopicsAreKept, everyPartitionIsServed, noBufferHeld, sameImageAfterRestart } from "./invariants.ts";
+import {
+  acknowledgedTopicsAreKept,
+  everyPartitionIsServed,
+  noBufferHeld,
+  sameImageAfterRestart,
+} from "./invariants.ts";
 import type { Pending } from "./pending.ts";
 
 const nodeId = 1;
 const pooledBytesMax = 1_048_576;
 
 /** What happens to unsynced data in a power failure. */
-export type UnsyncedFate = "random" | "lost" | "kept";
+export type UnsyncedDataOutcome = "random" | "lost" | "kept";
 
 /** The topics as clients know them, to compare with the image after each start. */
 export interface KnownTopics {
@@ -123,7 +128,7 @@ export class SimulatedNode {
   #checkImage(image: MetadataImage): void {
     const { answered, undecided } = this.knownTopics;
     if (this.#lastImage !== undefined) sameImageAfterRestart(this.#lastImage, image, undecided);
-    answeredTopicsAreKept(image, answered, undecided);
+    acknowledgedTopicsAreKept(image, answered, undecided);
   }
 
   /** Stops the node cleanly; the process keeps running. */
@@ -145,7 +150,7 @@ export class SimulatedNode {
     this.#simulation.kill(this.host);
   }
 
-  crash(unsynced: UnsyncedFate): void {
+  crash(unsynced: UnsyncedDataOutcome): void {
     this.#end();
     this.#simulation.crash(this.host, { unsynced });
   }

@@ -29,7 +29,7 @@ export interface RecordedPermissions {
 }
 
 /** The decisions of our authorizer. */
-export function decisionsFor({ settings, acls, questions }: RecordedPermissions): string {
+export function authorizerDecisions({ settings, acls, questions }: RecordedPermissions): string {
   const properties = { "authorizer.class.name": "StandardAuthorizer", ...settings };
   const authorizer = new StandardAuthorizer(authorizerSettings(new Map(Object.entries(properties))) ?? never());
   const delta = new MetadataDelta(emptyImage);

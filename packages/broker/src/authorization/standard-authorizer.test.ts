@@ -11,7 +11,7 @@ import {
   aclPermissionType,
   aclResourceType,
 } from "@samsa/protocol/acl-codes";
-import { decisionsFor, type RecordedPermissions } from "./recorded-decisions.ts";
+import { authorizerDecisions, type RecordedPermissions } from "./recorded-decisions.ts";
 import { StandardAuthorizer } from "./standard-authorizer.ts";
 
 const recorded = readFileSync(new URL("./testdata/decisions.jsonl", import.meta.url), "utf8")
@@ -21,7 +21,7 @@ const recorded = readFileSync(new URL("./testdata/decisions.jsonl", import.meta.
 
 test("the authorizer reproduces the recorded decisions of Apache Kafka", () => {
   for (const permissions of recorded)
-    assert.equal(decisionsFor(permissions), permissions.answers, JSON.stringify(permissions.acls));
+    assert.equal(authorizerDecisions(permissions), permissions.answers, JSON.stringify(permissions.acls));
 });
 
 const implying: ReadonlySet<number> = new Set([
@@ -46,7 +46,7 @@ for (const [bug, taken] of Object.entries(bugs)) {
     const isShown = recorded.some(({ settings, acls, questions, answers: decisions = "" }) =>
       questions.some((question, at) => {
         const changed = acls.flatMap((acl) => taken(acl, question[3]) ?? []);
-        return decisionsFor({ settings, acls: changed, questions: [question] }) !== decisions[at];
+        return authorizerDecisions({ settings, acls: changed, questions: [question] }) !== decisions[at];
       }),
     );
     assert(isShown);
@@ -77,6 +77,6 @@ test("a literal `*` ACL matches every name, and a prefixed `*` only names that b
     permissionType: aclPermissionType.ALLOW,
   });
   const questions = ["*", "*a", "a", "!a"].map((name) => ["User", "shop", "10.0.0.1", "READ", "GROUP", name] as const);
-  assert.equal(decisionsFor({ settings: {}, acls: [acl(aclPatternType.LITERAL)], questions }), "1111");
-  assert.equal(decisionsFor({ settings: {}, acls: [acl(aclPatternType.PREFIXED)], questions }), "1100");
+  assert.equal(authorizerDecisions({ settings: {}, acls: [acl(aclPatternType.LITERAL)], questions }), "1111");
+  assert.equal(authorizerDecisions({ settings: {}, acls: [acl(aclPatternType.PREFIXED)], questions }), "1100");
 });

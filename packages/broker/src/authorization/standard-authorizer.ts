@@ -3,7 +3,7 @@
  * The newest image of this node counts; before there is one, only super users are authorized.
  */
 
-import { type AclRequest, decideByAcls, isAllowedOnAny } from "@samsa/metadata/acls";
+import { type AclRequest, decideByAcls, isAllowedOnAnyResource } from "@samsa/metadata/acls";
 import type { AuthorizerSettings } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { type Acl, AclIndex } from "@samsa/metadata/image";
@@ -61,7 +61,9 @@ export class StandardAuthorizer implements Authorizer {
     if (this.#index === undefined) return notReady;
     const question = { principal: user, host: remoteAddress, operation, resourceType: type };
     const decision = this.#decideByAcls(this.#index, question, name ?? nameOfAny);
-    return name === null && !decision.isAllowed && isAllowedOnAny(this.#index, question) ? allowedOnAny : decision;
+    return name === null && !decision.isAllowed && isAllowedOnAnyResource(this.#index, question)
+      ? allowedOnAny
+      : decision;
   }
 
   #decideByAcls(index: AclIndex, question: AclRequest, name: string): Decision {

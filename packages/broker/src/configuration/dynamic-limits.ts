@@ -7,7 +7,7 @@ import { type BrokerConfig, connectionsPerIpOverrides, listenerLimit } from "@sa
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { EffectiveConfiguration } from "./effective-configuration.ts";
 import type { ConnectionLimitsConfig, ListenerConfig } from "./node-config.ts";
-import { NodeRefusedError } from "./node-refused-error.ts";
+import { NodeStartError } from "./node-start-error.ts";
 
 interface LimitedListener {
   readonly config: Pick<ListenerConfig, "name">;
@@ -34,7 +34,7 @@ export class DynamicLimits {
   }
 
   /**
-   * Resolves the host names before the first connection. Rejects with `NodeRefusedError` if the file has an unknown
+   * Resolves the host names before the first connection. Rejects with `NodeStartError` if the file has an unknown
    * host.
    */
   async findHosts(): Promise<void> {
@@ -57,7 +57,7 @@ export class DynamicLimits {
       try {
         this.#addresses.set(host, await this.#world.network.addressOf(host));
       } catch (error) {
-        throw new NodeRefusedError(`max.connections.per.ip.overrides: unknown host ${host}`, { cause: error });
+        throw new NodeStartError(`max.connections.per.ip.overrides: unknown host ${host}`, { cause: error });
       }
     }
   }

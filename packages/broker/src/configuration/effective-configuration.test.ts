@@ -132,7 +132,7 @@ test("max.connections.per.ip.overrides accepts host names, and an unknown host f
   await simulation.run({ eventsMax: 10 });
   assert.deepStrictEqual(reported, { "10.0.0.1": 6, "127.0.0.1": 7 });
   await assert.rejects(simulation.settle(new DynamicLimits(overridesOf("nowhere")).findHosts(), { eventsMax: 10 }), {
-    name: "NodeRefusedError",
+    name: "NodeStartError",
     message: "max.connections.per.ip.overrides: unknown host nowhere",
   });
 });

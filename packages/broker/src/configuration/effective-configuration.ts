@@ -14,7 +14,7 @@ import {
   BrokerConfig,
   type BrokerConfigLayers,
   brokerConfigError,
-  type DynamicLevel,
+  type DynamicConfigScope,
   dynamicKeyErrors,
   unsupportedFeaturesOf,
 } from "@samsa/metadata/configuration";
@@ -68,7 +68,7 @@ export class EffectiveConfiguration {
     else this.#logger.error(`Dynamic configuration could not be applied, the previous one stays in effect: ${problem}`);
   }
 
-  #possibleKeys(layer: ReadonlyMap<string, string>, level: DynamicLevel): ReadonlyMap<string, string> {
+  #possibleKeys(layer: ReadonlyMap<string, string>, level: DynamicConfigScope): ReadonlyMap<string, string> {
     const errors = dynamicKeyErrors(layer, level);
     const possible = new Map<string, string>();
     for (const [name, text] of layer) {

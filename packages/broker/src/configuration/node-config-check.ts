@@ -1,23 +1,23 @@
 /** Checks whether a node can run with its configuration, and derives the advertised listeners. */
 
 import type { ListenerConfig, NodeConfig, QuorumVoter, RegisteredListener } from "./node-config.ts";
-import { NodeRefusedError } from "./node-refused-error.ts";
+import { NodeStartError } from "./node-start-error.ts";
 
 /**
- * Throws `NodeRefusedError` for a node that nobody could reach, and for controllers that could never elect a leader.
+ * Throws `NodeStartError` for a node that nobody could reach, and for controllers that could never elect a leader.
  */
 export function validateNodeConfig(config: NodeConfig): void {
   const { roles, quorumVoters } = config;
   const isListening = (requested: boolean) =>
     config.listeners.some(({ name }) => isControllerListener(config, name) === requested);
   if (roles.includes("controller") && !isListening(true)) {
-    throw new NodeRefusedError("listeners contains no listener from controller.listener.names");
+    throw new NodeStartError("listeners contains no listener from controller.listener.names");
   }
   if (roles.includes("broker") && !isListening(false))
-    throw new NodeRefusedError("listeners contains no listener for clients");
+    throw new NodeStartError("listeners contains no listener for clients");
   const reason = quorumError(quorumVoters);
   if (reason !== undefined) {
-    throw new NodeRefusedError(`The controllers in controller.quorum.voters could never elect a leader: ${reason}`);
+    throw new NodeStartError(`The controllers in controller.quorum.voters could never elect a leader: ${reason}`);
   }
 }
 

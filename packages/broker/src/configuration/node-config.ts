@@ -11,7 +11,7 @@ import type { ObjectStore, World } from "@samsa/env";
 import type { ScrubConfig } from "@samsa/log";
 import type { SecurityProtocol } from "@samsa/metadata/configuration";
 import type { Decryption } from "@samsa/tiered";
-import type { ReadTokenKeys } from "../logins/tokens/token-keys.ts";
+import type { JwksLoader } from "../logins/tokens/token-keys.ts";
 
 export interface ListenerConfig {
   /** Kafka's listener name, upper case: PLAINTEXT, CONTROLLER … */
@@ -69,7 +69,7 @@ export interface NodeConfig {
   /** This node's credentials for other nodes; undefined if none are needed. */
   readonly ownLogins?: { readonly atBrokers: SaslOptions | undefined; readonly atControllers: SaslOptions | undefined };
   /** Loads the keys that verify tokens (OAUTHBEARER). */
-  readonly readTokenKeys?: ReadTokenKeys;
+  readonly readTokenKeys?: JwksLoader;
   /** Returns the sidecar servers of this node, for its clients. */
   readonly describeServers?: () => readonly ServerDescription[];
   /** The names of the TLS listeners at which this node connects to the others; undefined where it needs no TLS. */

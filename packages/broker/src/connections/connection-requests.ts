@@ -18,7 +18,7 @@ import type { FrameConnection, FrameHandler } from "@samsa/transport";
 import { type AuthorizationPurpose, anonymous, type Principal, type Resource } from "../authorization/authorizer.ts";
 import type { ClientConnection, ListenerRole } from "../handlers/client-connection.ts";
 import type { Handler } from "../handlers/handler.ts";
-import { bareLoginHeader, bareLoginMessage } from "../handlers/logins/bare-login-message.ts";
+import { rawSaslFrameHandler, rawSaslFrameHeader } from "../handlers/logins/raw-sasl-frame-handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import {
   connectionProduceBytesOverlapMax,
@@ -29,10 +29,10 @@ import { ConnectionLogin } from "../logins/connection-login.ts";
 import type { RequestCounters } from "../metrics/request-counters.ts";
 import { UnknownSubjectError } from "../tls/principals/certificate-principal.ts";
 import { ConnectionThrottle } from "./connection-throttle.ts";
+import { InFlightRequest } from "./in-flight-request.ts";
 import type { ListenerContext } from "./listener-context.ts";
 import { unsupportedRequestReason } from "./refused-request.ts";
-import { Slot } from "./slot.ts";
-import { takeFirst, WaitingRequests } from "./waiting-requests.ts";
+import { removeFirst, WaitingRequests } from "./waiting-requests.ts";
 
 export class ConnectionRequests implements FrameHandler, ClientConnection {
   readonly client: ClientConnection["client"] = { name: "unknown", version: "unknown" };
@@ -44,7 +44,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
   readonly #endings: (() => void)[];
   readonly #waiting: WaitingRequests;
   /** Requests in progress whose responses are not sent yet, oldest first. */
-  #slots: Slot[] = [];
+  #slots: InFlightRequest[] = [];
   /** The principal of the client's certificate, set when the first frame arrives. */
   #certified: Principal | undefined;
   #isBeginning = false;
@@ -185,7 +185,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     while (!this.#over) {
       const oldest = this.#slots[0];
       if (oldest === undefined || !oldest.finished) break;
-      takeFirst(this.#slots);
+      removeFirst(this.#slots);
       oldest.send(this.#frames);
       mayWait &&= oldest.header.apiKey === apiKey.PRODUCE;
     }
@@ -209,7 +209,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
   }
 
   /** A handler threw because of a bug. */
-  fail(handler: Handler, slot: Slot, error: unknown): void {
+  fail(handler: Handler, slot: InFlightRequest, error: unknown): void {
     slot.releaseRequest();
     this.#context.logger.error(`${handler.name} request failed`, {
       error,
@@ -250,7 +250,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     const { login } = this;
     const context = this.#context;
     if (login?.isNextBare) {
-      this.#beginSlot(bareLoginMessage, bareLoginHeader, frame);
+      this.#beginSlot(rawSaslFrameHandler, rawSaslFrameHeader, frame);
       return;
     }
     let header: RequestHeader;
@@ -273,7 +273,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
   }
 
   #beginSlot(handler: Handler, header: RequestHeader, frame: SharedBuffer): void {
-    const slot = new Slot(this, handler, header, frame);
+    const slot = new InFlightRequest(this, handler, header, frame);
     slot.begins(this.#waiting.takenArrivedMs);
     this.#slots.push(slot);
     this.#run(handler, slot);
@@ -285,7 +285,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     return services;
   }
 
-  #run(handler: Handler, slot: Slot): void {
+  #run(handler: Handler, slot: InFlightRequest): void {
     try {
       const handled = handler.begin(slot, this.#services);
       slot.quota?.waits();

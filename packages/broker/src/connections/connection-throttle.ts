@@ -33,12 +33,12 @@ export class ConnectionThrottle {
   }
 
   /** Returns undefined if the request counts against no quota. */
-  begin(user: string, header: RequestHeader, requestBytes: number): CountedRequest | undefined {
+  begin(user: string, header: RequestHeader, requestBytes: number): QuotaTrackedRequest | undefined {
     const quotas = this.#quotas;
     const clock = this.#clock;
     if (quotas === undefined || !quotas.isUsed || interNodeConnectionOptions.has(header.apiKey)) return undefined;
     const client = { user, clientId: header.clientId ?? "" };
-    return new CountedRequest({ throttle: this, clock, quotas, client, apiKey: header.apiKey, requestBytes });
+    return new QuotaTrackedRequest({ throttle: this, clock, quotas, client, apiKey: header.apiKey, requestBytes });
   }
 
   /** Throttles the client for `throttleMs`, or longer if an earlier throttle time ends later. */
@@ -69,7 +69,7 @@ interface Counting {
   readonly requestBytes: number;
 }
 
-export class CountedRequest implements RequestQuota {
+export class QuotaTrackedRequest implements RequestQuota {
   readonly #counting: Counting;
   readonly #begunMs: number;
   /** The handler's time until its first wait; undefined before that. Time after a wait is not counted. */

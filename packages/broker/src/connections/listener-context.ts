@@ -8,9 +8,9 @@ import type { LoginCounts } from "../logins/connection-login.ts";
 import type { RequestCounters } from "../metrics/request-counters.ts";
 import type { ClientQuotas } from "../quotas/client-quotas.ts";
 import type { PartialRequests } from "./partial-requests.ts";
-import type { RequestBounds } from "./waiting-requests.ts";
+import type { SharedRequestLimits } from "./waiting-requests.ts";
 
-export interface ListenerContext extends RequestBounds {
+export interface ListenerContext extends SharedRequestLimits {
   readonly name: string;
   readonly role: ListenerRole;
   /** The handlers by API key. */
@@ -23,7 +23,7 @@ export interface ListenerContext extends RequestBounds {
   /** Returns the principal of a client's certificate. Undefined if certificates do not authenticate clients. */
   readonly identify?: ((certificate: Buffer | undefined) => Principal) | undefined;
   /** Undefined if clients need no authentication. */
-  readonly logins?: ListenerLoginBounds | undefined;
+  readonly logins?: UnauthenticatedLimits | undefined;
   /** Undefined if no quotas apply to clients. */
   readonly quotas?: ClientQuotas | undefined;
   /** `current` is set before the listener opens. */
@@ -33,7 +33,7 @@ export interface ListenerContext extends RequestBounds {
 }
 
 /** Bounds on clients that are not authenticated. */
-export interface ListenerLoginBounds {
+export interface UnauthenticatedLimits {
   /** `sasl.server.max.receive.size` */
   readonly frameBytesMax: number;
   /** The memory of their frames, over all listeners. */

@@ -26,7 +26,7 @@ import type { PartialRequestOwner, PartialRequests } from "./partial-requests.ts
 import type { BudgetedConnection, RequestBudget } from "./request-budget.ts";
 
 /** The limits that all connections of a node share. */
-export interface RequestBounds {
+export interface SharedRequestLimits {
   readonly budget: RequestBudget;
   readonly partialRequests: PartialRequests;
 }
@@ -62,7 +62,7 @@ export class WaitingRequests implements BudgetedConnection, PartialRequestOwner 
   #isPaused = false;
   #isOver = false;
 
-  constructor(connection: FrameConnection, bounds: RequestBounds, client: ClientState) {
+  constructor(connection: FrameConnection, bounds: SharedRequestLimits, client: ClientState) {
     this.#connection = connection;
     this.#budget = bounds.budget;
     this.#partialRequests = bounds.partialRequests;
@@ -106,8 +106,8 @@ export class WaitingRequests implements BudgetedConnection, PartialRequestOwner 
   /** Returns the oldest request, to be started. Its bytes stay in the budget until the caller releases them. */
   take(): SharedBuffer {
     if (this.#waitsFor === "client") this.#setWaitsFor(undefined);
-    const frame = takeFirst(this.#frames);
-    this.takenArrivedMs = takeFirst(this.#arrivalsMs) ?? 0;
+    const frame = removeFirst(this.#frames);
+    this.takenArrivedMs = removeFirst(this.#arrivalsMs) ?? 0;
     assert(frame !== undefined);
     this.#bytes -= frame.bytes.length;
     return frame;
@@ -213,7 +213,7 @@ export class WaitingRequests implements BudgetedConnection, PartialRequestOwner 
 }
 
 /** `shift` leaves compiled code, even for a list of one, which is the usual case. */
-export function takeFirst<T>(list: T[]): T | undefined {
+export function removeFirst<T>(list: T[]): T | undefined {
   return list.length === 1 ? list.pop() : list.shift();
 }
 

@@ -14,7 +14,7 @@ import type { Endpoint } from "../configuration/node-config.ts";
 import { nodeHost, withNode } from "../node/test-node.ts";
 import { ControllerChannel, type ControllerChannelOptions } from "./controller-channel.ts";
 import { addressBytes, principalBytes, principalOf } from "./forwarded-client.ts";
-import { localQuorum } from "./quorum-administration.ts";
+import { localQuorumAdministration } from "./quorum-administration.ts";
 
 const leader: Endpoint = { host: nodeHost, port: 9093 };
 const alice: ForwardedClient = { principal: { type: "User", name: "alice" }, remoteAddress: "10.1.2.3" };
@@ -24,7 +24,7 @@ function channelOf(simulation: Simulation, options: Partial<ControllerChannelOpt
   return new ControllerChannel(simulation.world("other"), {
     nodeId: 2,
     controller: { isActive: false } as ControllerChannelOptions["controller"],
-    quorum: localQuorum(() => assert.fail("its replica is not asked")),
+    quorum: localQuorumAdministration(() => assert.fail("its replica is not asked")),
     leaderEndpoint: () => leader,
     knows: async () => {},
     requestTimeoutMs: 5000,

@@ -26,7 +26,7 @@ export interface QuorumAdministration {
 }
 
 /** This node's own replica responds, whether it leads or not. `requests` works only after the replica has started. */
-export function localQuorum(requests: () => QuorumRequests): QuorumAdministration {
+export function localQuorumAdministration(requests: () => QuorumRequests): QuorumAdministration {
   return {
     describeQuorum: (request, { apiVersion }) => requests().describeQuorum(request, apiVersion),
     addRaftVoter: (request) => requests().addRaftVoter(request),

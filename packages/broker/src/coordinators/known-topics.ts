@@ -13,19 +13,19 @@ interface NamedPartition {
   readonly partitionIndex: number;
 }
 
-export interface NamedTopic<Partition> {
+export interface RequestedTopic<Partition> {
   readonly name: string;
   /** Undefined or zero if the request's version has none. */
   readonly topicId?: string;
   readonly partitions: readonly Partition[];
 }
 
-export interface KnownTopic<Partition> extends NamedTopic<Partition> {
+export interface TopicWithId<Partition> extends RequestedTopic<Partition> {
   readonly topicId: string;
 }
 
 export interface ValidatedTopics<Partition> {
-  readonly known: readonly KnownTopic<Partition>[];
+  readonly known: readonly TopicWithId<Partition>[];
   readonly refused: readonly TopicResponse[];
 }
 
@@ -35,11 +35,11 @@ export interface OffsetsRequester {
 }
 
 export function validateTopics<Partition extends NamedPartition>(
-  topics: readonly NamedTopic<Partition>[],
+  topics: readonly RequestedTopic<Partition>[],
   { partitions: { visible } }: NodeServices,
   { connection, usesTopicIds }: OffsetsRequester,
 ): ValidatedTopics<Partition> {
-  const known: KnownTopic<Partition>[] = [];
+  const known: TopicWithId<Partition>[] = [];
   const refused: TopicResponse[] = [];
   for (const { name: givenName, topicId: givenId = zeroUuid, partitions } of topics) {
     const topic = usesTopicIds ? visible.topics.topicById(givenId) : visible.topics.topic(givenName);

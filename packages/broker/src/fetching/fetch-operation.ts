@@ -16,7 +16,7 @@ import { missingPartitionError } from "../topics/missing-partition.ts";
 import {
   type FetchedPartition,
   missingPartition,
-  type ReadableTarget,
+  type ResolvedFetchTarget,
   readPartitions,
   releaseResults,
   withoutRecords,
@@ -39,7 +39,7 @@ export class FetchOperation {
   readonly #exchange: Exchange<FetchRequest, FetchResponse>;
   readonly #services: NodeServices;
   readonly #context: FetchContext;
-  #readable: ReadableTarget[] = [];
+  #readable: ResolvedFetchTarget[] = [];
   /** Targets that cannot be read at all; they come last in the response. */
   #failed: FetchedPartition[] | undefined;
   /** The session's `changes` when the targets were last resolved. */

@@ -12,7 +12,7 @@ import type { AbortedTransaction, ReadResult } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import type { Partition } from "../partitions/partition.ts";
 import type { FetchIsolation, FetchReader } from "./fetch-reader.ts";
-import { type FetchedState, type FetchTarget, isAllSent } from "./sessions/fetch-session.ts";
+import { type CachedPartitionState, type FetchTarget, isClientCaughtUp } from "./sessions/fetch-session.ts";
 import type { UnsentFetchBytes } from "./unsent-fetch-bytes.ts";
 
 export interface FetchLimits {
@@ -25,7 +25,7 @@ export interface FetchLimits {
   readonly rangeBytesMin: number | undefined;
 }
 
-export interface FetchedPartition extends FetchedState {
+export interface FetchedPartition extends CachedPartitionState {
   readonly parts: readonly WritePart[];
   /** Null unless the isolation level is `read_committed`. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null;
@@ -35,7 +35,7 @@ export interface FetchedPartition extends FetchedState {
   readonly read: ReadResult | undefined;
 }
 
-export interface ReadableTarget {
+export interface ResolvedFetchTarget {
   readonly target: FetchTarget;
   readonly partition: Partition;
 }
@@ -73,7 +73,7 @@ export function releaseResults(results: readonly FetchedPartition[]): void {
   for (const { read } of results) read?.release();
 }
 
-export function isolationBound(partition: Partition, isolation: FetchIsolation): number {
+export function fetchOffsetLimit(partition: Partition, isolation: FetchIsolation): number {
   switch (isolation) {
     case "highWatermark":
       return partition.log.highWatermark;
@@ -94,7 +94,7 @@ export function withoutRecords(result: FetchedPartition): FetchedPartition {
  * targets; they are reused where there was nothing to read and still is nothing.
  */
 export function readPartitions(
-  targets: readonly ReadableTarget[],
+  targets: readonly ResolvedFetchTarget[],
   limits: FetchLimits,
   before: readonly FetchedPartition[],
   done: (results: FetchedPartition[]) => void,
@@ -121,7 +121,7 @@ export function readPartitions(
       const known = before[next];
       const readable = targets[next++];
       if (readable === undefined) break;
-      if (known?.target === readable.target && isAllSent(known)) {
+      if (known?.target === readable.target && isClientCaughtUp(known)) {
         results.push(known);
         continue;
       }
@@ -146,7 +146,7 @@ interface OneReading {
 }
 
 function readOne(
-  { target, partition }: ReadableTarget,
+  { target, partition }: ResolvedFetchTarget,
   limits: FetchLimits,
   { bytesMax, minOneBatch }: OneReading,
   done: (result: FetchedPartition) => void,
@@ -177,7 +177,7 @@ function readOne(
     }
   }
   const { log, appendedBytes, leaderEpoch, remoteArrivals } = partition;
-  const upTo = isolationBound(partition, reader.isolation);
+  const upTo = fetchOffsetLimit(partition, reader.isolation);
   const { highWatermark, lastStableOffset, logStartOffset, logEndOffset } = log;
   const result = (
     read: ReadResult | undefined,

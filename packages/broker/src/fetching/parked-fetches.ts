@@ -12,7 +12,7 @@ import { parkedFetchesMax, parkedPartitionsMax, partitionMinBytesMax } from "../
 import type { Partition, PartitionWaiter } from "../partitions/partition.ts";
 import type { WaiterEntry } from "../partitions/waiter-list.ts";
 import { type Deadline, Deadlines } from "./deadlines.ts";
-import { isolationBound } from "./fetch-read.ts";
+import { fetchOffsetLimit } from "./fetch-read.ts";
 import type { FetchIsolation } from "./fetch-reader.ts";
 import type { FetchSession, PartitionWaitState, SessionWaiter } from "./sessions/fetch-session.ts";
 
@@ -186,7 +186,7 @@ class Parked implements PartitionWaiter, SessionWaiter, ParkedFetch {
       if (partition.leaderEpoch !== waited.leaderEpoch) return true;
       const { remoteArrivals = -1 } = waited;
       if (remoteArrivals >= 0 && remoteArrivals !== partition.remoteArrivals) return true;
-      const moved = isolationBound(partition, isolation) > upTo;
+      const moved = fetchOffsetLimit(partition, isolation) > upTo;
       // An open transaction has ended, or replicas have caught up with what was there: only a read can say how many
       // bytes that is.
       if (moved && upTo < waited.logEndOffset) return true;

@@ -13,7 +13,7 @@ import { stalledReaderMs } from "../limits.ts";
  */
 const checksPerStall = 4;
 
-export interface ConsumerConnections {
+export interface StalledConsumerCloser {
   /**
    * Closes connections that have read nothing for `stalledMs`, until `bytes` are released; returns how many were
    * closed.
@@ -25,12 +25,12 @@ export class UnsentFetchBytes {
   /** The bytes of records that Fetch responses have sent, by their path to the socket. */
   readonly sent = { sendfile: 0, copy: 0 };
   readonly #clock: Clock;
-  readonly #readers: readonly ConsumerConnections[];
+  readonly #readers: readonly StalledConsumerCloser[];
   readonly #bytesMax: number;
   #bytes = 0;
   #lookedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: { clock: Clock; readers: readonly ConsumerConnections[]; bytesMax: number }) {
+  constructor(options: { clock: Clock; readers: readonly StalledConsumerCloser[]; bytesMax: number }) {
     this.#clock = options.clock;
     this.#readers = options.readers;
     this.#bytesMax = options.bytesMax;

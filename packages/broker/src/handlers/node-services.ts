@@ -21,8 +21,8 @@ import type { Replication } from "../replication/replication.ts";
 import type { ShareGroups } from "../share-groups/share-groups.ts";
 import type { ClientMetrics } from "../telemetry/client-metrics.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import type { ApplicationTopics } from "../topics/application-topics.ts";
 import type { AutoCreation } from "../topics/auto-creation.ts";
+import type { StreamsInternalTopicCreator } from "../topics/streams-internal-topic-creator.ts";
 import type { ListenerRole } from "./client-connection.ts";
 import type { Handler } from "./handler.ts";
 
@@ -58,7 +58,7 @@ export interface NodeServices {
   /** Undefined without remote storage. */
   readonly recoveries: Recoveries | undefined;
   readonly autoCreation: AutoCreation;
-  readonly applicationTopics: ApplicationTopics;
+  readonly applicationTopics: StreamsInternalTopicCreator;
   /** The handlers of each kind of listener, by API key. */
   readonly handlers: Readonly<Record<ListenerRole, ReadonlyMap<number, Handler>>>;
   /** A random live broker, to which clients may send requests for the controller; -1 if none is alive. */

@@ -8,7 +8,7 @@ import {
 } from "@samsa/metadata/configuration";
 import type { SaslConversation } from "./conversation.ts";
 import { plainConversation } from "./plain.ts";
-import { type KnownUsers, scramConversation } from "./scram.ts";
+import { type ScramCredentialSource, scramConversation } from "./scram.ts";
 import { oauthBearerConversation } from "./tokens/oauth-bearer.ts";
 import type { TokenChecks } from "./tokens/token-checks.ts";
 
@@ -26,7 +26,7 @@ export function effectiveListenerLogins(config: BrokerConfig, listener: string):
 export function saslConversationFor(
   mechanism: SaslMechanism,
   { passwords, tokens }: ListenerLogins,
-  users: KnownUsers & { readonly tokenChecks: TokenChecks },
+  users: ScramCredentialSource & { readonly tokenChecks: TokenChecks },
 ): SaslConversation {
   if (mechanism === "OAUTHBEARER") {
     assert(tokens !== undefined, "a listener with OAUTHBEARER has settings for token validation");

@@ -43,7 +43,7 @@ interface Offer {
   readonly transcript: string;
 }
 
-export interface KnownUsers {
+export interface ScramCredentialSource {
   readonly security: SecurityImage;
   /** `delegation.token.secret.key`; if undefined, nobody can log in with a token. */
   readonly secretKey: string | undefined;
@@ -52,7 +52,7 @@ export interface KnownUsers {
 
 export function scramConversation(
   mechanism: "SCRAM-SHA-256" | "SCRAM-SHA-512",
-  { security, secretKey, world: { random, clock } }: KnownUsers,
+  { security, secretKey, world: { random, clock } }: ScramCredentialSource,
 ): SaslConversation {
   const [code = 0, hash] = [...scramHashes].find(([, { name }]) => name === mechanism) ?? [];
   if (hash === undefined) throw new TypeError(`${mechanism} is not a SCRAM mechanism`);

@@ -5,44 +5,44 @@ import type { World } from "@samsa/env";
 import type { Controller } from "@samsa/metadata";
 import type { RequestListener } from "../connections/request-listener.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import type { ChannelTraffic } from "../quorum/channel-traffic.ts";
+import type { RaftTrafficCounters } from "../quorum/raft-traffic-counters.ts";
 import type { NodeQuotas } from "../quotas/node-quotas.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
-import { clientFamilies } from "./families/client-families.ts";
-import { controllerFamilies, QuorumFamilies } from "./families/controller-families.ts";
-import { groupFamilies } from "./families/group-families.ts";
 import { NodeFamilies, type ProcessMetrics } from "./families/node-families.ts";
-import { partitionFamilies } from "./families/partition-families.ts";
-import { remoteStorageFamilies } from "./families/remote-storage-families.ts";
-import { requestFamilies } from "./families/request-families.ts";
-import { topicFamilies } from "./families/topic-families.ts";
-import { LogEnds } from "./log-ends.ts";
+import { writeClientMetrics } from "./families/write-client-metrics.ts";
+import { QuorumFamilies, writeControllerMetrics } from "./families/write-controller-metrics.ts";
+import { writeGroupMetrics } from "./families/write-group-metrics.ts";
+import { writePartitionMetrics } from "./families/write-partition-metrics.ts";
+import { writeRemoteStorageMetrics } from "./families/write-remote-storage-metrics.ts";
+import { writeRequestMetrics } from "./families/write-request-metrics.ts";
+import { writeTopicMetrics } from "./families/write-topic-metrics.ts";
+import { HighWatermarkLookup } from "./high-watermark-lookup.ts";
 import { metricsPage } from "./metrics-page.ts";
 import type { MetricsPageSteps, MetricsText } from "./metrics-text.ts";
 
-export interface NodeMetricsParts {
+export interface NodeMetricsSources {
   readonly services: NodeServices;
   readonly listeners: readonly RequestListener[];
   readonly ownController: Controller;
-  readonly quorumTraffic: ChannelTraffic;
+  readonly quorumTraffic: RaftTrafficCounters;
   readonly quotas: NodeQuotas;
   readonly remoteStorage: RemoteStorage | undefined;
 }
 
 export class NodeMetrics {
   readonly #world: World;
-  readonly #parts: NodeMetricsParts;
+  readonly #parts: NodeMetricsSources;
   readonly #node: NodeFamilies;
   readonly #quorum: QuorumFamilies;
-  readonly #logEnds: LogEnds;
+  readonly #logEnds: HighWatermarkLookup;
 
-  constructor(world: World, parts: NodeMetricsParts) {
+  constructor(world: World, parts: NodeMetricsSources) {
     const { services } = parts;
     this.#world = world;
     this.#parts = parts;
     this.#node = new NodeFamilies(world, parts);
     this.#quorum = new QuorumFamilies(services.raft, parts.quorumTraffic, world.clock.monotonicMs());
-    this.#logEnds = new LogEnds({ clock: world.clock, ...services });
+    this.#logEnds = new HighWatermarkLookup({ clock: world.clock, ...services });
   }
 
   /** Writes the page, in chunks. */
@@ -53,7 +53,7 @@ export class NodeMetrics {
   /** Writes the page of the metrics that clients push. */
   writeClients(): AsyncGenerator<string> {
     const { clientMetrics } = this.#parts.services;
-    return metricsPage(this.#world.clock, (text) => clientFamilies(text, clientMetrics.pushing()));
+    return metricsPage(this.#world.clock, (text) => writeClientMetrics(text, clientMetrics.pushing()));
   }
 
   *#families(text: MetricsText, process: ProcessMetrics): MetricsPageSteps {
@@ -63,14 +63,14 @@ export class NodeMetrics {
     yield* this.#node.write(text, process);
     yield* this.#quorum.write(text, clock.monotonicMs());
     const image = services.partitions.visible;
-    if (roles.includes("controller")) yield* controllerFamilies(text, { image, own, nowMs: clock.nowMs() });
+    if (roles.includes("controller")) yield* writeControllerMetrics(text, { image, own, nowMs: clock.nowMs() });
     // All listeners share their counters.
-    for (const { counters } of listeners.slice(0, 1)) yield* requestFamilies(text, counters, clock.monotonicMs());
+    for (const { counters } of listeners.slice(0, 1)) yield* writeRequestMetrics(text, counters, clock.monotonicMs());
     if (!roles.includes("broker")) return;
-    yield* topicFamilies(text, services.replication.traffic);
-    yield* partitionFamilies(text, services);
+    yield* writeTopicMetrics(text, services.replication.traffic);
+    yield* writePartitionMetrics(text, services);
     const { remoteStorage } = this.#parts;
-    if (remoteStorage !== undefined) yield* remoteStorageFamilies(text, remoteStorage);
-    yield* groupFamilies(text, services.groups, this.#logEnds);
+    if (remoteStorage !== undefined) yield* writeRemoteStorageMetrics(text, remoteStorage);
+    yield* writeGroupMetrics(text, services.groups, this.#logEnds);
   }
 }

@@ -5,24 +5,24 @@ import type { Controller } from "@samsa/metadata";
 import { emptyImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import { CordonedDirectories } from "../configuration/cordoned-directories.ts";
-import { DifferingDefaults } from "../configuration/differing-defaults.ts";
 import { DynamicLimits } from "../configuration/dynamic-limits.ts";
 import { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { RegisteredListener } from "../configuration/node-config.ts";
 import { advertisedListeners, isControllerListener } from "../configuration/node-config-check.ts";
+import { TopicDefaultsMismatchWarning } from "../configuration/topic-defaults-mismatch-warning.ts";
 import { TopicLogConfigs } from "../configuration/topic-log-configs.ts";
 import type { RequestListener } from "../connections/request-listener.ts";
-import { localQuorum } from "../controller-channel/quorum-administration.ts";
+import { localQuorumAdministration } from "../controller-channel/quorum-administration.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { interNodeSecurityOf } from "../other-nodes/inter-node-security.ts";
 import { FullDisks } from "../partitions/directories/full-disks.ts";
-import { ChannelTraffic } from "../quorum/channel-traffic.ts";
 import { openRaft } from "../quorum/open-raft.ts";
+import { RaftTrafficCounters } from "../quorum/raft-traffic-counters.ts";
 import { NodeQuotas } from "../quotas/node-quotas.ts";
 import { openRemoteStorage } from "../remote-storage/open-remote-storage.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
 import { NodeTls } from "../tls/node-tls.ts";
-import { TopicTables } from "../topics/topic-tables.ts";
+import { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { BrokerLifecycle } from "./joining/broker-lifecycle.ts";
 import { checkControllerIdentity } from "./joining/identity-check.ts";
 import { registerBroker, registerController, waitForMetadata } from "./joining/join-cluster.ts";
@@ -30,7 +30,7 @@ import { createNodeServices } from "./opening/create-services.ts";
 import { type Closeable, NodeStartup, type OpenNodeOptions } from "./opening/node-startup.ts";
 import { openController } from "./opening/open-controller.ts";
 import { openListeners, type ServicesByRole } from "./opening/open-listeners.ts";
-import { LoadingLogs } from "./opening/open-log-store.ts";
+import { LogStoreLoader } from "./opening/open-log-store.ts";
 import { openPartitions } from "./opening/open-partitions.ts";
 import { drainListeners, stopServing } from "./stop-serving.ts";
 
@@ -42,10 +42,10 @@ export interface NodeParts {
   readonly tls: NodeTls;
   /** This node's controller, which may not be the active one. */
   readonly ownController: Controller;
-  readonly quorumTraffic: ChannelTraffic;
+  readonly quorumTraffic: RaftTrafficCounters;
   readonly quotas: NodeQuotas;
   readonly remoteStorage: RemoteStorage | undefined;
-  readonly tables: TopicTables;
+  readonly tables: TableTopicRegistry;
   close(closing: Closeable): Promise<void>;
 }
 
@@ -86,10 +86,10 @@ async function openParts(startup: NodeStartup, configuration: EffectiveConfigura
   const bound = listeners.map((listener) => ({ ...listener.config, port: listener.port }));
   const advertised = advertisedListeners(config, bound);
   const broker: { current: BrokerLifecycle | undefined } = { current: undefined };
-  const logs = new LoadingLogs(startup, logConfigs, broker);
+  const logs = new LogStoreLoader(startup, logConfigs, broker);
   const directoryId = await logs.metadataDirectoryId();
   const closeLater = (part: { close(): Promise<void> }) => startup.closeWith(() => part.close());
-  const quorumTraffic = new ChannelTraffic();
+  const quorumTraffic = new RaftTrafficCounters();
   const raft = await openRaft(world, {
     ...startup.options,
     advertised,
@@ -119,16 +119,20 @@ async function openParts(startup: NodeStartup, configuration: EffectiveConfigura
   }
   if (config.comparesDefaults === true && config.roles.includes("broker")) {
     const security = startup.options.interNodeSecurity.atBrokers;
-    const defaults = new DifferingDefaults(world, config, { configuration, security, image: partitions.visible });
+    const defaults = new TopicDefaultsMismatchWarning(world, config, {
+      configuration,
+      security,
+      image: partitions.visible,
+    });
     opened.whenVisible((image) => defaults.update(image));
     startup.closeWith(() => defaults.close());
   }
-  const tables = new TopicTables(config, partitions);
+  const tables = new TableTopicRegistry(config, partitions);
   opened.whenVisible((image) => tables.update(image));
   const services = createNodeServices(startup, { ...joined, recoveries: remoteStorage?.recoveries });
   servicesByRole.broker.current = services;
   // A request to a controller's listener is for that controller, even if it is not the active one.
-  const own = { controller: controller.requests, quorum: localQuorum(() => raft.requests) };
+  const own = { controller: controller.requests, quorum: localQuorumAdministration(() => raft.requests) };
   servicesByRole.controller.current = { ...services, ...own };
   return {
     ...opened,

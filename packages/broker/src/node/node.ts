@@ -25,13 +25,13 @@ import { type Authorizer, allowEverything } from "../authorization/authorizer.ts
 import { StandardAuthorizer } from "../authorization/standard-authorizer.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { validateNodeConfig } from "../configuration/node-config-check.ts";
-import { NodeRefusedError } from "../configuration/node-refused-error.ts";
+import { NodeStartError } from "../configuration/node-start-error.ts";
 import { drainMsMax, pooledBytesMax } from "../limits.ts";
 import type { ProcessMetrics } from "../metrics/families/node-families.ts";
 import { NodeMetrics } from "../metrics/node-metrics.ts";
 import { notReadyReasons } from "../metrics/readiness.ts";
 import type { RemoteLogSummary } from "../partitions/partition.ts";
-import type { TopicTables } from "../topics/topic-tables.ts";
+import type { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { type NodeParts, openNode } from "./node-parts.ts";
 import {
   inspectAcquiredRecords,
@@ -82,7 +82,7 @@ export interface Node {
    */
   inspectAcquired(groupId: string, topic: string): ReadonlyMap<number, number>;
   /** The topics that are tables. Requires a running node. */
-  readonly tables: Pick<TopicTables, "follow" | "written">;
+  readonly tables: Pick<TableTopicRegistry, "follow" | "written">;
   /**
    * Returns the certificate of a listener, for a sidecar server; `renewed` gets each later one. Undefined if the
    * listener does not use TLS, or if the node does not run.
@@ -100,16 +100,16 @@ export interface NodeOptions {
   readonly authorizer?: Authorizer;
 }
 
-/** Rejects with `NodeRefusedError` if the configuration cannot be served or the metadata directory is not formatted. */
+/** Rejects with `NodeStartError` if the configuration cannot be served or the metadata directory is not formatted. */
 export async function createNode(world: World, config: NodeConfig, options: NodeOptions = {}): Promise<Node> {
   validateNodeConfig(config);
   const directory = config.metadataLogDirectory;
   const properties = await readMetaProperties(world, directory);
   if (properties === undefined) {
-    throw new NodeRefusedError(`No meta.properties in ${directory}: the directory must be formatted first`);
+    throw new NodeStartError(`No meta.properties in ${directory}: the directory must be formatted first`);
   }
   if (properties.nodeId !== config.nodeId) {
-    throw new NodeRefusedError(
+    throw new NodeStartError(
       `node.id is ${config.nodeId}, but ${directory} was formatted for node ${properties.nodeId}`,
     );
   }
@@ -224,7 +224,7 @@ class RunningNode implements Node {
     return services === undefined ? new Map() : inspectAcquiredRecords(services, groupId, topic);
   }
 
-  get tables(): Pick<TopicTables, "follow" | "written"> {
+  get tables(): Pick<TableTopicRegistry, "follow" | "written"> {
     assert(this.#parts !== undefined, "tables can only be followed while the node is running");
     return this.#parts.tables;
   }

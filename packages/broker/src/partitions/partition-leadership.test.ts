@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { PartitionImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
-import { type InSyncSetChange, type LeaderContext, PartitionLeadership } from "./partition-leadership.ts";
+import { type IsrChange, type LeaderContext, PartitionLeadership } from "./partition-leadership.ts";
 
 const image: PartitionImage = {
   replicas: [1, 2, 3],
@@ -54,11 +54,11 @@ class Scenario {
   }
 }
 
-function idsOf(change: InSyncSetChange | undefined): number[] | undefined {
+function idsOf(change: IsrChange | undefined): number[] | undefined {
   return change?.inSync.map(({ brokerId }) => brokerId);
 }
 
-function accepted(change: InSyncSetChange) {
+function accepted(change: IsrChange) {
   const isr = change.inSync.map(({ brokerId }) => brokerId);
   const { leaderEpoch, partitionEpoch } = change;
   return { errorCode: errorCode.NONE, leaderEpoch, partitionEpoch: partitionEpoch + 1, isr };
@@ -186,7 +186,7 @@ test("a replica with an offline or full log directory is neither waited for nor 
 test("depending on its error, a rejected ISR change is dropped, waits for metadata or is retried", () => {
   const scenario = new Scenario({ isr: [1] });
   scenario.fetch(2, 100);
-  const response = (change: InSyncSetChange, error: number) =>
+  const response = (change: IsrChange, error: number) =>
     scenario.leadership.onResponse(change, { errorCode: error, leaderEpoch: 0, partitionEpoch: 0, isr: [] });
   const first = scenario.leadership.expandInSyncSet(0);
   assert(first !== undefined);

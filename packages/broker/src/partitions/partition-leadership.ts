@@ -37,7 +37,7 @@ export interface FollowerFetch {
 }
 
 /** A new in-sync set that the leader requests. */
-export interface InSyncSetChange {
+export interface IsrChange {
   readonly kind: "more" | "fewer";
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
@@ -45,7 +45,7 @@ export interface InSyncSetChange {
 }
 
 /** The controller's response to a change. */
-export interface InSyncSetResponse {
+export interface IsrChangeResponse {
   readonly errorCode: number;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
@@ -53,7 +53,7 @@ export interface InSyncSetResponse {
 }
 
 /** The fetch session of a follower. */
-export interface FollowerSessionUse {
+export interface FollowerFetchSession {
   readonly lastUsedMs: number;
 }
 
@@ -70,7 +70,7 @@ class Follower {
    * Set while the follower has everything and will be notified of new records: until then each fetch of the session
    * counts, although it does not name the partition.
    */
-  #idleSession: FollowerSessionUse | undefined;
+  #idleSession: FollowerFetchSession | undefined;
   #lastFetchMs = never;
   /** The leader's log end offset at that time. */
   #endAtLastFetch = unknownOffset;
@@ -93,11 +93,11 @@ class Follower {
     return Math.max(this.#lastFetchMs, this.#idleSession?.lastUsedMs ?? never);
   }
 
-  becomeIdle(session: FollowerSessionUse): void {
+  becomeIdle(session: FollowerFetchSession): void {
     this.#idleSession = session;
   }
 
-  becomeActive(session: FollowerSessionUse): void {
+  becomeActive(session: FollowerFetchSession): void {
     if (this.#idleSession !== session) return;
     this.#lastFetchMs = Math.max(this.#lastFetchMs, session.lastUsedMs);
     this.#knownCaughtUpMs = this.caughtUpMs;
@@ -125,7 +125,7 @@ export class PartitionLeadership {
   #image: PartitionImage | undefined;
   /** The committed in-sync set. */
   #inSync: readonly number[] = [];
-  #pendingChange: InSyncSetChange | undefined;
+  #pendingChange: IsrChange | undefined;
   /** The leader's log end offset when its epoch began. */
   epochStartOffset = 0;
 
@@ -186,12 +186,12 @@ export class PartitionLeadership {
   /**
    * The follower has everything: until it is notified of new records, each fetch of its session counts as caught up.
    */
-  becomeIdle(replicaId: number, session: FollowerSessionUse): void {
+  becomeIdle(replicaId: number, session: FollowerFetchSession): void {
     this.#follower(replicaId)?.becomeIdle(session);
   }
 
   /** The follower was notified of new records, or its session no longer includes the partition. */
-  becomeActive(replicaId: number, session: FollowerSessionUse): void {
+  becomeActive(replicaId: number, session: FollowerFetchSession): void {
     this.#follower(replicaId)?.becomeActive(session);
   }
 
@@ -233,7 +233,7 @@ export class PartitionLeadership {
   }
 
   /** Requests to add a follower that has caught up and still fetches, if no other change is pending. */
-  expandInSyncSet(highWatermark: number): InSyncSetChange | undefined {
+  expandInSyncSet(highWatermark: number): IsrChange | undefined {
     if (this.#pendingChange !== undefined || this.#inSync.length > this.#followers.length) return undefined;
     const enough = Math.max(highWatermark, this.epochStartOffset);
     const context = this.#context;
@@ -248,7 +248,7 @@ export class PartitionLeadership {
   }
 
   /** Requests to remove the replicas that have been behind for too long. */
-  shrinkInSyncSet(logEndOffset: number): InSyncSetChange | undefined {
+  shrinkInSyncSet(logEndOffset: number): IsrChange | undefined {
     if (this.#pendingChange !== undefined) return undefined;
     const { nodeId } = this.#context;
     const kept = this.#inSync.filter((id) => {
@@ -262,7 +262,7 @@ export class PartitionLeadership {
    * Returns true if the same change must be requested again. A response to a change that is no longer pending is
    * ignored.
    */
-  onResponse(change: InSyncSetChange, response: InSyncSetResponse): boolean {
+  onResponse(change: IsrChange, response: IsrChangeResponse): boolean {
     if (change !== this.#pendingChange) return false;
     if (response.errorCode === errorCode.NONE) {
       const isCurrent = response.leaderEpoch === this.#leaderEpoch && response.partitionEpoch >= this.#partitionEpoch;
@@ -277,7 +277,7 @@ export class PartitionLeadership {
     return !notDone.has(response.errorCode) && !awaitsMetadata.has(response.errorCode);
   }
 
-  #request(kind: InSyncSetChange["kind"], ids: readonly number[]): InSyncSetChange {
+  #request(kind: IsrChange["kind"], ids: readonly number[]): IsrChange {
     const leaderEpoch = this.#leaderEpoch;
     const partitionEpoch = this.#partitionEpoch;
     const inSync = ids.map((brokerId) => ({ brokerId, brokerEpoch: this.#brokerEpochOf(brokerId) }));

@@ -15,8 +15,8 @@ import type {
   PartitionLog,
   ReadRequest,
   ReadResult,
-  RemoteStartState,
   SpecialTimestamp,
+  StateAfterRemoteLog,
 } from "@samsa/log";
 import { emptyRead } from "@samsa/log";
 import type { PartitionImage } from "@samsa/metadata/image";
@@ -25,9 +25,9 @@ import type { TopicCounters, TrafficCounters } from "../metrics/topic-counters.t
 import { type OffsetWait, type OffsetWaitCallback, OffsetWaits } from "./offset-waits.ts";
 import {
   type FollowerFetch,
-  type FollowerSessionUse,
-  type InSyncSetChange,
-  type InSyncSetResponse,
+  type FollowerFetchSession,
+  type IsrChange,
+  type IsrChangeResponse,
   type LeaderContext,
   PartitionLeadership,
 } from "./partition-leadership.ts";
@@ -70,7 +70,7 @@ export interface RemoteRecords {
    * Returns how a log continues after the remote segment with this record. Rejects if it is not known yet, or cannot be
    * read now.
    */
-  beginningBehind(partition: Partition, record: RecordPosition): Promise<Omit<RemoteStartState, "logStartOffset">>;
+  beginningBehind(partition: Partition, record: RecordPosition): Promise<Omit<StateAfterRemoteLog, "logStartOffset">>;
 }
 
 /** The copied segments of a partition. */
@@ -94,7 +94,7 @@ export interface PartitionContext extends LeaderContext {
   /** Runs `callback` at the end of the turn. */
   defer(callback: () => void): void;
   /** Sends the change to the controller, and its response to `Partition.inSyncSetAnswered`. */
-  alterInSyncSet(partition: Partition, change: InSyncSetChange): void;
+  alterInSyncSet(partition: Partition, change: IsrChange): void;
   /**
    * Called when the partition gets another leader or epoch, when it gets its first other replica or loses its last one,
    * and when it is created or removed.
@@ -462,12 +462,12 @@ export class Partition {
   }
 
   /** The follower has everything until it is notified of new records; each use of its session counts as a fetch. */
-  onFollowerIdle(replicaId: number, session: FollowerSessionUse): void {
+  onFollowerIdle(replicaId: number, session: FollowerFetchSession): void {
     this.#leadership?.becomeIdle(replicaId, session);
   }
 
   /** Idempotent. */
-  onFollowerActive(replicaId: number, session: FollowerSessionUse): void {
+  onFollowerActive(replicaId: number, session: FollowerFetchSession): void {
     this.#leadership?.becomeActive(replicaId, session);
   }
 
@@ -486,7 +486,7 @@ export class Partition {
   }
 
   /** Applies the controller's response to a requested change. */
-  onInSyncSetResponse(change: InSyncSetChange, response: InSyncSetResponse): void {
+  onInSyncSetResponse(change: IsrChange, response: IsrChangeResponse): void {
     const leadership = this.#leadership;
     if (leadership === undefined) return;
     if (leadership.onResponse(change, response)) this.#context.alterInSyncSet(this, change);
@@ -496,7 +496,7 @@ export class Partition {
     if (response.errorCode === errorCode.NONE) this.#alter(leadership.expandInSyncSet(this.log.highWatermark));
   }
 
-  #alter(change: InSyncSetChange | undefined): void {
+  #alter(change: IsrChange | undefined): void {
     if (change !== undefined) this.#context.alterInSyncSet(this, change);
   }
 

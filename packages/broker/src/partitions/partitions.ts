@@ -24,7 +24,7 @@ import {
   type TopicImage,
 } from "@samsa/metadata/image";
 import { configResourceType, errorCode, zeroUuid } from "@samsa/protocol";
-import { waitsForLeader } from "./directories/renewed-replicas.ts";
+import { isDirectoryAssignmentDeferred } from "./directories/renewed-replicas.ts";
 import type { ReplicaDirectories, ReplicaDirectory } from "./directories/replica-directories.ts";
 import { Partition, type PartitionContext } from "./partition.ts";
 
@@ -315,7 +315,8 @@ export class Partitions {
     const directoryId = store.directoryOf(topic, index)?.id;
     if (known === undefined || directoryId === undefined || directoryId === directoryOf(known, nodeId))
       return undefined;
-    if (!waitsForLeader(partition, image, { nodeId, directoryId })) return { topicId, index, directoryId };
+    if (!isDirectoryAssignmentDeferred(partition, image, { nodeId, directoryId }))
+      return { topicId, index, directoryId };
     this.#renewed.add(partition);
     return undefined;
   }

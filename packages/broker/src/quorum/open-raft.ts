@@ -6,9 +6,9 @@ import { createRaftClient, type RaftClient } from "@samsa/raft";
 import { controllerEndpoints, staticVoters } from "../configuration/controller-options.ts";
 import type { AdvertisedListener, Endpoint, NodeConfig } from "../configuration/node-config.ts";
 import type { InterNodeSecurity } from "../other-nodes/inter-node-security.ts";
-import type { ChannelTraffic } from "./channel-traffic.ts";
 import { MetadataLog, metadataLogConfig } from "./metadata-log.ts";
 import { connectToQuorum } from "./quorum-connections.ts";
+import type { RaftTrafficCounters } from "./raft-traffic-counters.ts";
 
 const metadataTopic = "__cluster_metadata";
 const metadataTopicId = "AAAAAAAAAAAAAAAAAAAAAQ";
@@ -25,7 +25,7 @@ export interface OpenRaftOptions {
   readonly logOpened: (log: PartitionLog) => void;
   /** Must be closed when raft has stopped. */
   readonly connected: (network: { close(): Promise<void> }) => void;
-  readonly traffic: ChannelTraffic;
+  readonly traffic: RaftTrafficCounters;
   readonly onFault: (error: unknown) => void;
 }
 

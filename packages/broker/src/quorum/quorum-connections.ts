@@ -7,7 +7,7 @@ import type { World } from "@samsa/env";
 import type { QuorumNetwork } from "@samsa/raft";
 import type { Endpoint, NodeConfig } from "../configuration/node-config.ts";
 import { type ConnectionSecurity, interNodeConnectionOptions } from "../other-nodes/connection-options.ts";
-import { ChannelTraffic } from "./channel-traffic.ts";
+import { RaftTrafficCounters } from "./raft-traffic-counters.ts";
 
 export interface QuorumConnections extends QuorumNetwork {
   close(): Promise<void>;
@@ -17,7 +17,7 @@ export function connectToQuorum(
   world: World,
   { nodeId, quorum }: Pick<NodeConfig, "nodeId" | "quorum">,
   security: ConnectionSecurity,
-  traffic = new ChannelTraffic(),
+  traffic = new RaftTrafficCounters(),
 ): QuorumConnections {
   const { requestTimeoutMs } = quorum;
   const timeouts = { connectTimeoutMs: requestTimeoutMs, requestTimeoutMs };

@@ -5,7 +5,7 @@
  * Invariant: nothing is copied, released or removed before all earlier records of the partition were replayed.
  */
 import { DiskTimeLeft, type Logger, messageOf, ObjectStoreError, type Timer, type World } from "@samsa/env";
-import { type PartitionLog, remoteStorageHolder } from "@samsa/log";
+import { type PartitionLog, remoteStorageRetentionHolder } from "@samsa/log";
 import { isTiered } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
@@ -14,18 +14,18 @@ import {
   firstStoredOffset,
   type MaintenanceOptions,
   maintainPartition,
+  type RecoveryMetadataWriter,
   type RemoteLog,
   type RemotePartition,
   removeSegments,
-  type StoreClaims,
   type TieredPartition,
   writeFence,
 } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
-import { identityOf, type KnownPartition, type KnownPartitions } from "./known-partitions.ts";
 import type { MetadataTopic } from "./metadata-topic.ts";
 import { PartitionTasks } from "./partition-tasks.ts";
+import { identityOf, type RemoteLogMetadataCache, type RemoteLogMetadataEntry } from "./remote-log-metadata-cache.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import type { SchemasBackup } from "./schemas-backup.ts";
 import { RemoteTopicMetrics } from "./topic-metrics.ts";
@@ -37,8 +37,8 @@ export interface MaintenanceScheduleOptions
   readonly nodeId: number;
   readonly partitions: Partitions;
   readonly topic: MetadataTopic;
-  readonly known: KnownPartitions;
-  readonly claims: StoreClaims;
+  readonly known: RemoteLogMetadataCache;
+  readonly claims: RecoveryMetadataWriter;
   readonly schemas: SchemasBackup;
   /** `remote.log.manager.task.interval.ms` */
   readonly taskIntervalMs: number;
@@ -54,7 +54,7 @@ export class MaintenanceSchedule {
   readonly #tasks: PartitionTasks;
   readonly #disks: DiskTimeLeft;
   /** The partitions that this node was the last to lead, as far as it knows. */
-  readonly #led = new Set<KnownPartition>();
+  readonly #led = new Set<RemoteLogMetadataEntry>();
   /**
    * The logs whose copies must not replace their files, with the fence that is being written. While remote storage was
    * disabled, any broker may have decided to remove a segment, and its record may arrive at any later time.
@@ -149,12 +149,12 @@ export class MaintenanceSchedule {
     if (!log.isTiered || log.config.remoteLogCopyDisable || !this.#options.topic.isLoaded(identity)) return;
     const known = this.#options.known.of(identity);
     const isUnfenced = this.#unfenced.has(log);
-    log.holdRetention(remoteStorageHolder, isUnfenced ? 0 : copiedEndOffset({ ...known, log }));
+    log.holdRetention(remoteStorageRetentionHolder, isUnfenced ? 0 : copiedEndOffset({ ...known, log }));
     if (isUnfenced) void this.#fence(log, known);
   }
 
   /** The next `release` frees the files, or repeats a failed write. */
-  async #fence(log: PartitionLog, known: KnownPartition): Promise<void> {
+  async #fence(log: PartitionLog, known: RemoteLogMetadataEntry): Promise<void> {
     if (this.#isClosed || this.#unfenced.get(log) !== undefined || this.#isUnwanted(known)) return;
     const writing = writeFence(this.#maintenance, known).catch(() => false);
     this.#unfenced.set(log, writing);
@@ -228,7 +228,7 @@ export class MaintenanceSchedule {
     void this.#disks.check({ isFailing: isBehind });
   }
 
-  #copy(partition: Partition, known: KnownPartition): void {
+  #copy(partition: Partition, known: RemoteLogMetadataEntry): void {
     this.#led.add(known);
     const epoch = partition.leaderEpoch;
     const isOver = () => this.#isClosed || !partition.log.isTiered || partition.checkLeader(epoch) !== errorCode.NONE;
@@ -243,7 +243,7 @@ export class MaintenanceSchedule {
   }
 
   /** A topic without segments in the store needs no topic manifest. */
-  async #updateTopicManifest(known: KnownPartition): Promise<void> {
+  async #updateTopicManifest(known: RemoteLogMetadataEntry): Promise<void> {
     if (!known.remote.isEmpty) await this.#writeTopicManifest(known);
   }
 
@@ -281,7 +281,7 @@ export class MaintenanceSchedule {
    * Removes the segments of an unwanted partition. The leader of the partition with its records does that, since it is
    * there in any case, and so does the last leader, since the other one may be an Apache Kafka.
    */
-  #clear(known: KnownPartition): void {
+  #clear(known: RemoteLogMetadataEntry): void {
     const { topic, claims, partitions, metadataCaughtUp } = this.#options;
     const isDeleted = (): boolean => partitions.visible.topics.topicById(known.topicId) === undefined;
     if (known.remote.isEmpty) {

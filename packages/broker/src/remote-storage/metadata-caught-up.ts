@@ -1,7 +1,7 @@
 /** Whether this node has everything that the controllers have committed. */
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { QuorumAdministration } from "../controller-channel/quorum-administration.ts";
-import type { ImageWatch } from "../node/joining/image-watch.ts";
+import type { MetadataImageWaiter } from "../node/joining/metadata-image-waiter.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 
 const metadataTopic = "__cluster_metadata";
@@ -19,7 +19,7 @@ export async function metadataCaughtUp({
 }: {
   readonly quorum: QuorumAdministration;
   readonly partitions: Partitions;
-  readonly watch: ImageWatch;
+  readonly watch: MetadataImageWaiter;
 }): Promise<void> {
   const requested = { topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] };
   const response = await quorum.describeQuorum(requested, { apiVersion: describeQuorumVersion });

@@ -17,16 +17,20 @@ import {
 } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
-import { InvalidOffsetError, type MetadataLeaders, type RemoteLeaderPartition } from "./metadata-leaders.ts";
-import { MetadataProgress, type MetadataProgressOptions } from "./metadata-progress.ts";
+import {
+  type InternalTopicLeaderClient,
+  InvalidOffsetError,
+  type PartitionWithLeader,
+} from "./internal-topic-leader-client.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
+import { RemoteMetadataReadProgress, type RemoteMetadataReadProgressOptions } from "./remote-metadata-read-progress.ts";
 
-export interface MetadataTopicOptions extends MetadataProgressOptions {
+export interface MetadataTopicOptions extends RemoteMetadataReadProgressOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly controller: ControllerRequests;
   readonly partitions: Partitions;
-  readonly leaders: MetadataLeaders;
+  readonly leaders: InternalTopicLeaderClient;
   /** How the topic is created. */
   readonly topic: () => {
     readonly partitions: number;
@@ -44,7 +48,7 @@ const quietAttempts = 25;
 export class MetadataTopic {
   readonly #options: MetadataTopicOptions;
   /** The partitions that this node reads. A partition that was needed once is read until the node stops. */
-  readonly #progress = new Map<number, MetadataProgress>();
+  readonly #progress = new Map<number, RemoteMetadataReadProgress>();
   #topicId: string | undefined;
   #isClosed = false;
 
@@ -96,10 +100,10 @@ export class MetadataTopic {
     for (const progress of gone) progress.fail(new Error(`${remoteLogMetadataTopic} was deleted`));
   }
 
-  #progressOf(index: number): MetadataProgress {
+  #progressOf(index: number): RemoteMetadataReadProgress {
     let progress = this.#progress.get(index);
     if (progress === undefined) {
-      progress = new MetadataProgress(this.#options);
+      progress = new RemoteMetadataReadProgress(this.#options);
       this.#progress.set(index, progress);
       void this.#follow(index, progress);
     }
@@ -142,7 +146,7 @@ export class MetadataTopic {
   }
 
   /** Throws if the partition has no leader. */
-  #leaderOf(index: number): RemoteLeaderPartition {
+  #leaderOf(index: number): PartitionWithLeader {
     const topic = this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic);
     const leader = topic?.partitions.get(index)?.leader ?? -1;
     if (topic === undefined || leader < 0) throw new Error(`${remoteLogMetadataTopic}-${index} has no leader`);
@@ -183,7 +187,7 @@ export class MetadataTopic {
     return topic === undefined ? undefined : metadataPartition(topicId, partition, topic.partitions.size);
   }
 
-  async #follow(index: number, progress: MetadataProgress): Promise<void> {
+  async #follow(index: number, progress: RemoteMetadataReadProgress): Promise<void> {
     const { clock, logger, partitions } = this.#options;
     const slice = new TimeSlice(clock);
     let failures = 0;
@@ -203,7 +207,7 @@ export class MetadataTopic {
   }
 
   /** Replays the next batches of a partition that another broker leads. */
-  async #followElsewhere(partition: RemoteLeaderPartition, progress: MetadataProgress): Promise<void> {
+  async #followElsewhere(partition: PartitionWithLeader, progress: RemoteMetadataReadProgress): Promise<void> {
     const { leaders } = this.#options;
     if (!progress.isLoaded) {
       const { to } = await leaders.range(partition);
@@ -213,7 +217,7 @@ export class MetadataTopic {
     await this.#replayNext(partition, progress);
   }
 
-  async #replayNext(partition: RemoteLeaderPartition, progress: MetadataProgress): Promise<void> {
+  async #replayNext(partition: PartitionWithLeader, progress: RemoteMetadataReadProgress): Promise<void> {
     const { leaders } = this.#options;
     try {
       progress.replay(await leaders.read(partition, progress.nextOffset));
@@ -227,7 +231,7 @@ export class MetadataTopic {
 }
 
 /** Replays the next batches of a partition that this node leads, or waits for them. */
-async function followHere(partition: Partition, progress: MetadataProgress, slice: TimeSlice): Promise<void> {
+async function followHere(partition: Partition, progress: RemoteMetadataReadProgress, slice: TimeSlice): Promise<void> {
   const { log } = partition;
   progress.nextOffset = Math.min(Math.max(progress.nextOffset, log.logStartOffset), log.logEndOffset);
   if (progress.nextOffset >= log.highWatermark) {

@@ -4,16 +4,16 @@ import type { ControllerRequests } from "@samsa/metadata";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { QuorumAdministration } from "../controller-channel/quorum-administration.ts";
-import type { ImageWatch } from "../node/joining/image-watch.ts";
+import type { MetadataImageWaiter } from "../node/joining/metadata-image-waiter.ts";
 import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
-import { OtherBrokers } from "../other-nodes/other-brokers.ts";
+import { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 import { replicationFactorOf } from "../topics/internal-replication-factor.ts";
+import { InternalTopicLeaderClient } from "./internal-topic-leader-client.ts";
 import { metadataCaughtUp } from "./metadata-caught-up.ts";
-import { MetadataLeaders } from "./metadata-leaders.ts";
 import { RemoteStorage } from "./remote-storage.ts";
 
-export interface RemoteStorageParts {
+export interface RemoteStorageDependencies {
   readonly clusterId: string;
   readonly config: NodeConfig;
   readonly configuration: EffectiveConfiguration;
@@ -21,7 +21,7 @@ export interface RemoteStorageParts {
   readonly quorum: QuorumAdministration;
   readonly partitions: Partitions;
   /** Gets each visible image. */
-  readonly watch: ImageWatch;
+  readonly watch: MetadataImageWaiter;
   readonly security: ConnectionSecurity;
 }
 
@@ -32,12 +32,12 @@ const defaultReplicationFactor = 3;
  * Returns undefined if the node has no remote storage. Otherwise call `update` for each visible image, `begin` when the
  * broker is registered, and `close` before the logs close.
  */
-export function openRemoteStorage(world: World, parts: RemoteStorageParts): RemoteStorage | undefined {
+export function openRemoteStorage(world: World, parts: RemoteStorageDependencies): RemoteStorage | undefined {
   const { config, clusterId, configuration, controller, partitions, security } = parts;
   const { remoteStorage, nodeId, requestTimeoutMs } = config;
   if (remoteStorage === undefined) return undefined;
   const number = (key: string): number => configuration.current.number(key);
-  const brokers = new OtherBrokers(world, config, {
+  const brokers = new InterBrokerClient(world, config, {
     subject: "remote-storage",
     image: () => partitions.visible,
     security,
@@ -46,7 +46,7 @@ export function openRemoteStorage(world: World, parts: RemoteStorageParts): Remo
   return new RemoteStorage({
     ...{ world, nodeId, clusterId, requestTimeoutMs, controller, partitions },
     logger: world.logger.child("RemoteStorage"),
-    leaders: new MetadataLeaders(world.clock, brokers),
+    leaders: new InternalTopicLeaderClient(world.clock, brokers),
     store: remoteStorage.open(world),
     quotas: {
       copies: () => number("remote.log.manager.copy.max.bytes.per.second"),

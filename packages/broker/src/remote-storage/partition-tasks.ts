@@ -6,7 +6,7 @@
  */
 import { backoffMs, type Clock } from "@samsa/env";
 import type { TieredPartition } from "@samsa/tiered";
-import { keyOf } from "./known-partitions.ts";
+import { keyOf } from "./remote-log-metadata-cache.ts";
 
 export interface PartitionTask {
   readonly partition: TieredPartition;

@@ -1,5 +1,5 @@
 /** Creates topics that are recovered from remote storage. */
-import { type ControllerRequests, identitySettings } from "@samsa/metadata";
+import { type ControllerRequests, recoveredTopicSettings } from "@samsa/metadata";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { Recoveries, TopicToCreate } from "@samsa/tiered";
 import type { Partitions } from "../partitions/partitions.ts";
@@ -21,7 +21,7 @@ export function recoveredTopics({
 }: RecoveredTopicsOptions): Pick<Tools, "create" | "existing"> {
   return {
     async create({ topic: name, topicId, leaderEpoch, partitions: numPartitions, settings }: TopicToCreate, options) {
-      const configs = Object.entries({ ...settings, ...identitySettings({ topicId, leaderEpoch }) });
+      const configs = Object.entries({ ...settings, ...recoveredTopicSettings({ topicId, leaderEpoch }) });
       const topic = {
         ...{ name, numPartitions, replicationFactor: -1, assignments: [] },
         configs: configs.map(([key, value]) => ({ name: key, value })),

@@ -9,35 +9,35 @@ import {
   emptyRead,
   type OffsetForTimestampResult,
   type ReadRequest,
-  type RemoteStartState,
   type SpecialTimestamp,
+  type StateAfterRemoteLog,
 } from "@samsa/log";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import {
   type Decryption,
   ObjectCache,
-  PacedStore,
   Recoveries,
+  RecoveryMetadataWriter,
   RemoteLog,
   type RemoteLogRecord,
   type RemoteRead,
   RemoteReader,
   type RemoteSegment,
-  StoreClaims,
   type StoreQuotas,
+  ThrottledObjectStore,
   type TieredPartition,
 } from "@samsa/tiered";
-import { NodeRefusedError } from "../configuration/node-refused-error.ts";
+import { NodeStartError } from "../configuration/node-start-error.ts";
 import type { Partition, RecordPosition, RemoteLogSummary, RemoteRecords } from "../partitions/partition.ts";
-import { identityOf, KnownPartitions } from "./known-partitions.ts";
-import { LostLogs } from "./lost-logs.ts";
+import { LostLogRecovery } from "./lost-log-recovery.ts";
 import { MaintenanceSchedule, type MaintenanceScheduleOptions } from "./maintenance-schedule.ts";
 import { MetadataTopic, type MetadataTopicOptions } from "./metadata-topic.ts";
 import { recoveredTopics } from "./recovered-topics.ts";
+import { identityOf, RemoteLogMetadataCache } from "./remote-log-metadata-cache.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import { SchemasBackup } from "./schemas-backup.ts";
-import { remoteEndOffset, searchByTime, searchLocalLog } from "./stored-offsets.ts";
+import { findOffsetByTimestamp, remoteEndOffset, searchLocalLog } from "./stored-offsets.ts";
 import type { RemoteTopicMetrics } from "./topic-metrics.ts";
 
 export interface RemoteStorageOptions
@@ -61,13 +61,13 @@ const checkMsMax = 10_000;
 
 export class RemoteStorage implements RemoteRecords {
   readonly #options: RemoteStorageOptions;
-  readonly #store: PacedStore;
+  readonly #store: ThrottledObjectStore;
   readonly #topic: MetadataTopic;
   readonly #reader: RemoteReader;
-  readonly #known = new KnownPartitions();
+  readonly #known = new RemoteLogMetadataCache();
   readonly #maintenance: MaintenanceSchedule;
-  readonly #lostLogs: LostLogs;
-  readonly #claims: StoreClaims;
+  readonly #lostLogs: LostLogRecovery;
+  readonly #claims: RecoveryMetadataWriter;
   readonly recoveries: Recoveries;
   /** Wake the readers of partitions whose records are not replayed yet. */
   readonly #waitingReaders = new Map<Partition, () => void>();
@@ -78,7 +78,7 @@ export class RemoteStorage implements RemoteRecords {
   constructor(options: RemoteStorageOptions) {
     const { world, quotas, prefix, decryption, nodeId } = options;
     this.#options = options;
-    const store = new PacedStore(options.store, world.clock, quotas);
+    const store = new ThrottledObjectStore(options.store, world.clock, quotas);
     this.#store = store;
     this.#topic = new MetadataTopic({
       ...options,
@@ -90,7 +90,7 @@ export class RemoteStorage implements RemoteRecords {
     const caughtUp = (partition: TieredPartition): Promise<void> => this.#topic.caughtUp(partition);
     this.#reader = new RemoteReader(world, { world, store, prefix, cache, decryption, caughtUp });
     const storeContext = { store, prefix, clusterId: options.clusterId, clock: world.clock, logger: options.logger };
-    this.#claims = new StoreClaims({ ...storeContext, brokerId: nodeId });
+    this.#claims = new RecoveryMetadataWriter({ ...storeContext, brokerId: nodeId });
     const shared = { store, topic: this.#topic, known: this.#known, claims: this.#claims };
     const schemas = new SchemasBackup({ ...options, ...storeContext });
     this.#maintenance = new MaintenanceSchedule({ ...options, ...shared, schemas });
@@ -100,7 +100,7 @@ export class RemoteStorage implements RemoteRecords {
       write: (...record) => this.#record(...record),
       unknownTransactions: (partition) => this.#lostLogs.unknownTransactions(partition),
     });
-    this.#lostLogs = new LostLogs({
+    this.#lostLogs = new LostLogRecovery({
       ...{ nodeId, clock: world.clock, logger: options.logger, reader: this.#reader },
       remoteLogOf: async (partition) => {
         await this.#topic.caughtUp(partition);
@@ -117,7 +117,7 @@ export class RemoteStorage implements RemoteRecords {
   }
 
   /**
-   * The broker is registered: from now on the tasks run. Rejects with `NodeRefusedError` if the store refuses requests
+   * The broker is registered: from now on the tasks run. Rejects with `NodeStartError` if the store refuses requests
    * at the first start with it, since nothing is there yet. Later, the local records must be served all the same.
    */
   async begin(): Promise<void> {
@@ -126,7 +126,7 @@ export class RemoteStorage implements RemoteRecords {
     const checked = this.#check().then((refusal) => {
       if (refusal === undefined) return;
       const sentence = `Remote storage at ${store.location} cannot be used: ${refusal}`;
-      if (isFirst) throw new NodeRefusedError(sentence);
+      if (isFirst) throw new NodeStartError(sentence);
       logger.error(sentence);
     });
     if (isFirst) await checked;
@@ -183,7 +183,7 @@ export class RemoteStorage implements RemoteRecords {
   async beginningBehind(
     partition: Partition,
     { offset, epoch }: RecordPosition,
-  ): Promise<Omit<RemoteStartState, "logStartOffset">> {
+  ): Promise<Omit<StateAfterRemoteLog, "logStartOffset">> {
     const identity = identityOf(partition);
     const remote = await this.#whenLoaded(identity);
     // The leader may have replayed the record of the copy first.
@@ -238,7 +238,7 @@ export class RemoteStorage implements RemoteRecords {
     const both = { ...identity, remote, log };
     if (timestamp === "latestTiered" || timestamp === "earliestPendingUpload") return remoteEndOffset(both, timestamp);
     try {
-      return await this.#inTime(searchByTime(this.#reader, both, timestamp));
+      return await this.#inTime(findOffsetByTimestamp(this.#reader, both, timestamp));
     } catch (error) {
       const problem = messageOf(error);
       this.#options.logger.warn(`Search by timestamp in the remote part of ${log.name} failed: ${problem}`);

@@ -10,7 +10,7 @@ import { forEachRecord, recordBatch } from "@samsa/protocol/records";
 import { type SavedSchemas, writeSchemas } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
-import type { MetadataLeaders } from "./metadata-leaders.ts";
+import type { InternalTopicLeaderClient } from "./internal-topic-leader-client.ts";
 import { readCommittedBatches } from "./metadata-topic.ts";
 
 export const schemasTopic = "_schemas";
@@ -22,7 +22,7 @@ export interface SchemasBackupOptions {
   readonly store: ObjectStore;
   readonly prefix: string;
   readonly partitions: Partitions;
-  readonly leaders: MetadataLeaders;
+  readonly leaders: InternalTopicLeaderClient;
 }
 
 /** The committed records of the topic. */

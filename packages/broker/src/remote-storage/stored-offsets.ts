@@ -11,7 +11,7 @@ export function searchLocalLog(
 }
 
 /** Rejects like the searches of `RemoteReader`. */
-export async function searchByTime(
+export async function findOffsetByTimestamp(
   reader: RemoteReader,
   partition: RemotePartition,
   timestamp: Int64 | "maxTimestamp",

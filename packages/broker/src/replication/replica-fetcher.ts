@@ -14,9 +14,9 @@ import { type Encodable, errorByCode, errorCode } from "@samsa/protocol";
 import { type FetchRequest, fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchResponse, fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { Partition, RemoteRecords } from "../partitions/partition.ts";
-import { FollowedPartition } from "./followed-partition.ts";
+import { FollowerPartition } from "./follower-partition.ts";
 import { FollowerSession, type Position } from "./follower-session.ts";
-import { LeaderLog } from "./leader-log.ts";
+import { LeaderOffsetClient } from "./leader-offset-client.ts";
 
 /** From the first version with topic ids; the newest version is for the metadata log only. */
 const fetchApi = { request: fetchRequest, response: fetchResponse, lowestVersion: 13, highestVersion: 17 };
@@ -56,12 +56,12 @@ export interface ReplicaFetcherContext {
 export class ReplicaFetcher {
   readonly #leaderId: number;
   readonly #context: ReplicaFetcherContext;
-  readonly #followed = new Map<string, FollowedPartition>();
+  readonly #followed = new Map<string, FollowerPartition>();
   readonly #session = new FollowerSession();
   /** Partitions whose position may have changed since the last request. */
-  #moved = new Set<FollowedPartition>();
+  #moved = new Set<FollowerPartition>();
   /** Partitions that are not fetched for a while. */
-  readonly #resting = new Set<FollowedPartition>();
+  readonly #resting = new Set<FollowerPartition>();
   /** Names of partitions that the leader must stop reading, temporarily or for good. */
   #left = new Set<string>();
   #isRunning = false;
@@ -80,7 +80,7 @@ export class ReplicaFetcher {
   /** Starts following the partition, or starts again in another leader epoch. */
   follow(partition: Partition): void {
     const { nodeId, world, logger, fetchSettings } = this.#context;
-    const followed = new FollowedPartition(partition, {
+    const followed = new FollowerPartition(partition, {
       nodeId,
       clock: world.clock,
       logger,
@@ -149,7 +149,7 @@ export class ReplicaFetcher {
   }
 
   /** Decides whether the partition is in the next fetch; returns how long it has to wait otherwise. */
-  #sort(followed: FollowedPartition): number {
+  #sort(followed: FollowerPartition): number {
     const nowMs = this.#context.world.clock.monotonicMs();
     const waitMs = Math.max(followed.dueMs - nowMs, this.#context.throttledMs(followed.partition), 0);
     if (waitMs > 0) {
@@ -236,7 +236,7 @@ export class ReplicaFetcher {
     });
   }
 
-  *#positionsOf(partitions: Iterable<FollowedPartition>): IterableIterator<[string, Position]> {
+  *#positionsOf(partitions: Iterable<FollowerPartition>): IterableIterator<[string, Position]> {
     const { partitionBytesMax } = this.#context.fetchSettings;
     for (const followed of partitions) {
       if (!this.#resting.has(followed)) yield [followed.name, followed.position(partitionBytesMax)];
@@ -259,7 +259,7 @@ export class ReplicaFetcher {
   /** Resolves when all appends are done. */
   async #take({ responses }: FetchResponse, frame: SharedBuffer): Promise<void> {
     const taking: Promise<void>[] = [];
-    const taken: FollowedPartition[] = [];
+    const taken: FollowerPartition[] = [];
     for (const { topicId, partitions } of responses) {
       for (const data of partitions) {
         const name = `${topicId}-${data.partitionIndex}`;
@@ -276,16 +276,16 @@ export class ReplicaFetcher {
   }
 
   /** Moves a partition that had records to the end of the next request, where no session keeps the order. */
-  #takeLast(followed: FollowedPartition): void {
+  #takeLast(followed: FollowerPartition): void {
     if (this.#followed.get(followed.name) !== followed) return;
     this.#followed.delete(followed.name);
     this.#followed.set(followed.name, followed);
     this.#sort(followed);
   }
 
-  #leaderLog(followed: FollowedPartition): LeaderLog {
+  #leaderLog(followed: FollowerPartition): LeaderOffsetClient {
     const { nodeId } = this.#context;
-    return new LeaderLog(followed, { nodeId, connect: () => this.#connect("requests") });
+    return new LeaderOffsetClient(followed, { nodeId, connect: () => this.#connect("requests") });
   }
 }
 

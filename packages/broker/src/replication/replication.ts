@@ -13,8 +13,8 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { type BrokerRegistration, emptyImage, type MetadataImage } from "@samsa/metadata/image";
 import { TrafficCounters } from "../metrics/topic-counters.ts";
 import type { Partition, PartitionContext, RemoteRecords } from "../partitions/partition.ts";
-import type { InSyncSetChange } from "../partitions/partition-leadership.ts";
-import { InSyncSetChanges, type InSyncSetController, type InSyncSetCounts } from "./in-sync-set-changes.ts";
+import type { IsrChange } from "../partitions/partition-leadership.ts";
+import { type AlterPartitionSender, type IsrChangeCounts, IsrChangeQueue } from "./isr-change-queue.ts";
 import { ReplicaFetcher, type ReplicaFetcherContext, type ReplicaFetchSettings } from "./replica-fetcher.ts";
 import { ReplicationQuota } from "./replication-quota.ts";
 import { ThrottledReplicas } from "./throttled-replicas.ts";
@@ -42,7 +42,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
   fetchSettings: ReplicaFetchSettings;
   readonly #options: ReplicationOptions;
   #image: MetadataImage = emptyImage;
-  readonly #changes: InSyncSetChanges;
+  readonly #changes: IsrChangeQueue;
   readonly #fetchers = new Map<number, ReplicaFetcher>();
   /** The broker from which each partition is fetched. */
   readonly #sources = new Map<Partition, number>();
@@ -64,7 +64,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
     this.nodeId = nodeId;
     this.logger = world.logger.child("Replication");
     this.connections = new Connections(world, connectionSettings);
-    this.#changes = new InSyncSetChanges({
+    this.#changes = new IsrChangeQueue({
       clock: world.clock,
       logger: this.logger,
       nodeId,
@@ -78,7 +78,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
   }
 
   /** The broker is registered: leaders accept its fetches, and the controller its requests. */
-  begin(registered: { readonly brokerEpoch: () => number; readonly controller: InSyncSetController }): void {
+  begin(registered: { readonly brokerEpoch: () => number; readonly controller: AlterPartitionSender }): void {
     const { controller, brokerEpoch } = registered;
     this.#registeredEpoch = brokerEpoch;
     this.#changes.begin(controller);
@@ -110,7 +110,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
     await this.connections.close();
   }
 
-  get inSyncSetCounts(): Readonly<InSyncSetCounts> {
+  get inSyncSetCounts(): Readonly<IsrChangeCounts> {
     return this.#changes.counts;
   }
 
@@ -135,7 +135,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
     return this.#image.cluster.broker(id);
   }
 
-  alterInSyncSet(partition: Partition, change: InSyncSetChange): void {
+  alterInSyncSet(partition: Partition, change: IsrChange): void {
     this.#changes.add(partition, change);
   }
 

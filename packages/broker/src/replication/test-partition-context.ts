@@ -2,7 +2,7 @@
 import type { Clock } from "@samsa/env";
 import { TrafficCounters } from "../metrics/topic-counters.ts";
 import type { Partition, PartitionContext } from "../partitions/partition.ts";
-import type { InSyncSetChange } from "../partitions/partition-leadership.ts";
+import type { IsrChange } from "../partitions/partition-leadership.ts";
 
 export class TestPartitionContext implements PartitionContext {
   readonly nodeId: number;
@@ -10,7 +10,7 @@ export class TestPartitionContext implements PartitionContext {
   readonly lagTimeMaxMs = 30_000;
   readonly traffic = new TrafficCounters();
   /** The changes that were requested from the controller. */
-  readonly requested: InSyncSetChange[] = [];
+  readonly requested: IsrChange[] = [];
   readonly #clock: Clock;
 
   constructor(nodeId: number, clock: Clock) {
@@ -30,7 +30,7 @@ export class TestPartitionContext implements PartitionContext {
     this.#clock.defer(callback);
   }
 
-  alterInSyncSet(_partition: Partition, change: InSyncSetChange): void {
+  alterInSyncSet(_partition: Partition, change: IsrChange): void {
     this.requested.push(change);
   }
 

@@ -1,7 +1,7 @@
 /** The batches that were read from the log for a share group. */
 import type { AbortedTransaction } from "@samsa/log";
 import { recordBatch } from "@samsa/protocol/records";
-import type { OffsetRange } from "./partition-state/record-runs.ts";
+import type { OffsetRange } from "./partition-state/record-state-ranges.ts";
 
 export interface ReadBatch extends OffsetRange {
   readonly part: Buffer;

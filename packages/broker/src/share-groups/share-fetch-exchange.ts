@@ -9,7 +9,7 @@ import type { Exchange } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { CurrentLeaders } from "../topics/current-leaders.ts";
 import { type AcknowledgedPartition, acknowledgePartitions } from "./acknowledge-partitions.ts";
-import { type FetchedShare, ShareFetchOperation } from "./share-fetch-operation.ts";
+import { ShareFetchOperation, type ShareFetchPartitionResult } from "./share-fetch-operation.ts";
 import { type SessionPartition, type ShareSession, sessionEpoch } from "./share-sessions.ts";
 
 const modesVersion = 2;
@@ -67,7 +67,7 @@ export class ShareFetchExchange {
     );
   }
 
-  #fetch(): Promise<readonly FetchedShare[]> {
+  #fetch(): Promise<readonly ShareFetchPartitionResult[]> {
     const exchange = this.#exchange;
     const services = this.#services;
     const session = this.#session;
@@ -94,7 +94,7 @@ export class ShareFetchExchange {
   }
 
   #response(
-    fetched: readonly FetchedShare[],
+    fetched: readonly ShareFetchPartitionResult[],
     acknowledged: readonly AcknowledgedPartition[],
   ): Encodable<ShareFetchResponse> {
     const leaders = new CurrentLeaders(this.#services, this.#exchange.connection.listenerName);
@@ -140,7 +140,7 @@ export class ShareFetchExchange {
 }
 
 /** Within a session, the response includes only partitions with something new. */
-function isIncluded({ error, parts }: FetchedShare, partition: SessionPartition | undefined): boolean {
+function isIncluded({ error, parts }: ShareFetchPartitionResult, partition: SessionPartition | undefined): boolean {
   const isNew = partition?.isToBeSent ?? true;
   if (partition !== undefined) partition.isToBeSent = error !== errorCode.NONE;
   return isNew || parts.length > 0 || error !== errorCode.NONE;

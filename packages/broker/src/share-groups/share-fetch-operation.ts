@@ -14,10 +14,10 @@ import type { NodeServices } from "../handlers/node-services.ts";
 import { fetchWaitMsMax, partitionMinBytesMax } from "../limits.ts";
 import type { Partition, PartitionWaiter } from "../partitions/partition.ts";
 import { missingPartitionError } from "../topics/missing-partition.ts";
-import type { LedSharePartition, ShareWaiter } from "./led-share-partition.ts";
+import type { LeaderSharePartition, SharePartitionWaiter } from "./leader-share-partition.ts";
 import type { AcquiredRecords } from "./partition-state/acquired-records.ts";
 import { abortedRanges, batchBytesInRange, batchesIn } from "./read-batches.ts";
-import type { NamedSharePartition, ShareSession } from "./share-sessions.ts";
+import type { ShareSession, TopicIdPartition } from "./share-sessions.ts";
 
 export interface ShareFetchOptions {
   readonly session: ShareSession;
@@ -35,7 +35,7 @@ export interface ShareFetchOptions {
   readonly waits: () => void;
 }
 
-export interface FetchedShare extends NamedSharePartition {
+export interface ShareFetchPartitionResult extends TopicIdPartition {
   readonly error: number;
   readonly led: Partition | undefined;
   readonly parts: readonly Buffer[];
@@ -44,26 +44,30 @@ export interface FetchedShare extends NamedSharePartition {
 }
 
 interface Reading {
-  readonly share: LedSharePartition;
+  readonly share: LeaderSharePartition;
   readonly offset: number;
   readonly read: ReadResult;
 }
 
 const nothing = (): void => {};
 
-export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
+export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaiter {
   readonly #options: ShareFetchOptions;
   readonly #services: NodeServices;
-  readonly #done: (results: readonly FetchedShare[]) => void;
-  readonly #failed: FetchedShare[] = [];
-  #shares: LedSharePartition[] = [];
+  readonly #done: (results: readonly ShareFetchPartitionResult[]) => void;
+  readonly #failed: ShareFetchPartitionResult[] = [];
+  #shares: LeaderSharePartition[] = [];
   #stopWaiting: (() => void) | undefined;
   #isDue = false;
   #isOver = false;
   #isChecking = false;
   #hasChanged = false;
 
-  constructor(options: ShareFetchOptions, services: NodeServices, done: (results: readonly FetchedShare[]) => void) {
+  constructor(
+    options: ShareFetchOptions,
+    services: NodeServices,
+    done: (results: readonly ShareFetchPartitionResult[]) => void,
+  ) {
     this.#options = options;
     this.#services = services;
     this.#done = done;
@@ -114,7 +118,7 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
     this.#checkSoon();
   }
 
-  async #load(shares: readonly LedSharePartition[]): Promise<void> {
+  async #load(shares: readonly LeaderSharePartition[]): Promise<void> {
     const errors = await Promise.all(shares.map((share) => share.load()));
     for (const [at, error] of errors.entries()) {
       const share = shares[at];
@@ -124,7 +128,7 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
     }
   }
 
-  #shareOf(target: NamedSharePartition): LedSharePartition | undefined {
+  #shareOf(target: TopicIdPartition): LeaderSharePartition | undefined {
     const services = this.#services;
     const options = this.#options;
     const { partitions, shareGroups } = services;
@@ -141,7 +145,7 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
     return undefined;
   }
 
-  #fail({ topicId, partition }: NamedSharePartition, error: number, led: Partition | undefined): void {
+  #fail({ topicId, partition }: TopicIdPartition, error: number, led: Partition | undefined): void {
     this.#failed.push({ topicId, partition, error, led, parts: [], acquired: [], release: nothing });
   }
 
@@ -179,7 +183,7 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
       this.#options.bytesAllowed(),
     );
     const readings: Reading[] = [];
-    const begun: { share: LedSharePartition; offset: number }[] = [];
+    const begun: { share: LeaderSharePartition; offset: number }[] = [];
     if (bytesMax > 0 && this.#options.maxRecords > 0)
       for (const share of this.#shares) {
         const offset = share.beginReading(boundOf(share));
@@ -234,7 +238,7 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
     for (const { share } of readings) share.doneReading();
   }
 
-  #acquire({ share, offset, read }: Reading, recordsMax: number): FetchedShare {
+  #acquire({ share, offset, read }: Reading, recordsMax: number): ShareFetchPartitionResult {
     const empty = emptyResult(share);
     if (read.error !== errorCode.NONE || recordsMax <= 0) {
       read.release();
@@ -263,13 +267,13 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
   }
 }
 
-function emptyResult({ key, partition }: LedSharePartition): FetchedShare {
+function emptyResult({ key, partition }: LeaderSharePartition): ShareFetchPartitionResult {
   const error = partition.checkLeader(-1);
   return { ...key, error, led: partition, parts: [], acquired: [], release: nothing };
 }
 
 /** The offset up to which members may read. */
-function boundOf({ partition: { log }, settings }: LedSharePartition): number {
+function boundOf({ partition: { log }, settings }: LeaderSharePartition): number {
   return settings().isReadCommitted ? log.lastStableOffset : log.highWatermark;
 }
 

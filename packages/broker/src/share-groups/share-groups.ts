@@ -5,7 +5,7 @@ import type { EffectiveConfiguration } from "../configuration/effective-configur
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 import { DeadLetters, type DeadLettersOptions } from "./dead-letters/dead-letters.ts";
-import { type LedShareContext, LedSharePartition } from "./led-share-partition.ts";
+import { LeaderSharePartition, type LeaderSharePartitionContext } from "./leader-share-partition.ts";
 import { type ShareSession, ShareSessions } from "./share-sessions.ts";
 import { type ShareGroupSettings, shareSettingsOf } from "./share-settings.ts";
 
@@ -22,14 +22,14 @@ export interface ShareGroupsOptions {
 
 interface LedGroup {
   readonly settings: () => ShareGroupSettings;
-  readonly partitions: Map<Partition, LedSharePartition>;
+  readonly partitions: Map<Partition, LeaderSharePartition>;
 }
 
 export class ShareGroups {
   readonly sessions: ShareSessions;
   readonly #options: ShareGroupsOptions;
   readonly #groups = new Map<string, LedGroup>();
-  readonly #context: LedShareContext;
+  readonly #context: LeaderSharePartitionContext;
   readonly #deadLetters: DeadLetters;
 
   constructor(options: ShareGroupsOptions) {
@@ -55,19 +55,19 @@ export class ShareGroups {
   }
 
   /** The group's state of a partition that this node leads; call its `load` before using it. */
-  of(groupId: string, partition: Partition): LedSharePartition {
+  of(groupId: string, partition: Partition): LeaderSharePartition {
     const known = this.find(groupId, partition);
     if (known !== undefined) return known;
     const group = this.#groups.get(groupId) ?? { settings: this.#newSettings(groupId), partitions: new Map() };
     this.#groups.set(groupId, group);
     const key = { groupId, topicId: partition.topicId, partition: partition.index };
-    const share = new LedSharePartition(key, partition, group.settings, this.#context);
+    const share = new LeaderSharePartition(key, partition, group.settings, this.#context);
     group.partitions.set(partition, share);
     return share;
   }
 
   /** Returns undefined if the group has read nothing of it since this node became the leader. */
-  find(groupId: string, partition: Partition): LedSharePartition | undefined {
+  find(groupId: string, partition: Partition): LeaderSharePartition | undefined {
     const share = this.#groups.get(groupId)?.partitions.get(partition);
     if (share === undefined || share.isCurrent()) return share;
     share.end();
@@ -103,7 +103,7 @@ export class ShareGroups {
     });
   }
 
-  #forget(share: LedSharePartition): void {
+  #forget(share: LeaderSharePartition): void {
     const group = this.#groups.get(share.key.groupId);
     if (group?.partitions.get(share.partition) !== share) return;
     group.partitions.delete(share.partition);

@@ -8,12 +8,12 @@ import { allSessionsPartitionsMax, fetchSessionPartitionsMax } from "../limits.t
 
 export const sessionEpoch = { first: 0, last: -1 } as const;
 
-export interface NamedSharePartition {
+export interface TopicIdPartition {
   readonly topicId: string;
   readonly partition: number;
 }
 
-export interface SessionPartition extends NamedSharePartition {
+export interface SessionPartition extends TopicIdPartition {
   /** The next response includes the partition even without records, because it is new or had an error. */
   isToBeSent: boolean;
 }
@@ -30,19 +30,19 @@ export class ShareSession {
     this.memberId = memberId;
   }
 
-  add(partitions: readonly NamedSharePartition[]): void {
+  add(partitions: readonly TopicIdPartition[]): void {
     for (const { topicId, partition } of partitions) {
       const key = keyOf({ topicId, partition });
       if (!this.partitions.has(key)) this.partitions.set(key, { topicId, partition, isToBeSent: true });
     }
   }
 
-  forget(partitions: readonly NamedSharePartition[]): void {
+  forget(partitions: readonly TopicIdPartition[]): void {
     for (const partition of partitions) this.partitions.delete(keyOf(partition));
   }
 }
 
-const keyOf = ({ topicId, partition }: NamedSharePartition): string => `${topicId}:${partition}`;
+const keyOf = ({ topicId, partition }: TopicIdPartition): string => `${topicId}:${partition}`;
 
 export interface ShareSessionsOptions {
   readonly sessionsMax: () => number;
@@ -73,7 +73,7 @@ export class ShareSessions {
   open(
     groupId: string,
     memberId: string,
-    partitions: readonly NamedSharePartition[],
+    partitions: readonly TopicIdPartition[],
     connection: ClientConnection,
   ): ShareSession | number {
     const former = this.#groups.get(groupId)?.get(memberId);

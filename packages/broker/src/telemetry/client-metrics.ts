@@ -9,7 +9,7 @@ import type { Clock, Random } from "@samsa/env";
 import type { ConfigurationsImage } from "@samsa/metadata/image";
 import { errorCode, ProtocolError, randomUuid, zeroUuid } from "@samsa/protocol";
 import type { PushTelemetryRequest } from "@samsa/protocol/messages/push-telemetry-request";
-import { compression, decompress, InflatesTooFarError } from "@samsa/protocol/records";
+import { compression, DecompressedSizeError, decompress } from "@samsa/protocol/records";
 import { clientSamplesMax, metricClientsMax, pushedSamplesMax } from "../limits.ts";
 import { type ClientProperties, type MetricSubscription, subscriptionOf } from "./metric-subscriptions.ts";
 import { type ClientSample, readSamples, TooManySamplesError } from "./read-samples.ts";
@@ -22,12 +22,12 @@ export interface ClientMetricsOptions {
 }
 
 /** A client that pushes metrics. */
-export interface PushingClient {
+export interface TelemetryClient {
   readonly properties: ClientProperties;
   samples: readonly ClientSample[];
 }
 
-interface Client extends PushingClient {
+interface Client extends TelemetryClient {
   subscription: MetricSubscription;
   /** The configuration from which the subscription was derived. */
   configurations: ConfigurationsImage;
@@ -54,7 +54,7 @@ export class ClientMetrics {
   }
 
   /** The clients whose metrics are known. */
-  pushing(): PushingClient[] {
+  pushing(): TelemetryClient[] {
     this.#forgetSilent();
     return [...this.#clients.values()].filter(({ samples }) => samples.length > 0);
   }
@@ -104,7 +104,7 @@ export class ClientMetrics {
       this.#replace(client, readSamples(message, samplesMax));
       return errorCode.NONE;
     } catch (error) {
-      if (error instanceof TooManySamplesError || error instanceof InflatesTooFarError)
+      if (error instanceof TooManySamplesError || error instanceof DecompressedSizeError)
         return errorCode.TELEMETRY_TOO_LARGE;
       if (error instanceof ProtocolError) return errorCode.INVALID_RECORD;
       throw error;

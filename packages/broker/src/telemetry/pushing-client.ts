@@ -2,7 +2,7 @@
 import type { Exchange } from "../handlers/handler.ts";
 import type { ClientProperties } from "./metric-subscriptions.ts";
 
-export function pushingClientOf({
+export function telemetryClientProperties({
   clientId,
   connection,
 }: Pick<Exchange<unknown, unknown>, "clientId" | "connection">): ClientProperties {

@@ -5,7 +5,7 @@
 import { X509Certificate } from "node:crypto";
 import { subjectOf } from "./principals/distinguished-name.ts";
 
-export interface AllowedChanges {
+export interface AllowedCertificateChanges {
   /** `ssl.allow.dn.changes` */
   readonly subject: boolean;
   /** `ssl.allow.san.changes` */
@@ -13,7 +13,11 @@ export interface AllowedChanges {
 }
 
 /** Returns the reason if the certificate may not be replaced. Both are PEM, the node's own certificate first. */
-export function certificateChangeError(before: string, after: string, allowed: AllowedChanges): string | undefined {
+export function certificateChangeError(
+  before: string,
+  after: string,
+  allowed: AllowedCertificateChanges,
+): string | undefined {
   const [old, young] = [new X509Certificate(before), new X509Certificate(after)];
   const [oldSubject, subject] = [subjectOf(old.raw), subjectOf(young.raw)];
   if (!allowed.subject && oldSubject !== subject)

@@ -9,12 +9,12 @@
 import { messageOf, type TlsListenerOptions, type TlsOptions, type World } from "@samsa/env";
 import { type BrokerConfig, ConfigurationError } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
-import { clientTls, listenerTls, listenerTlsSettings, storeFiles } from "@samsa/metadata/tls";
+import { clientTls, keyStoreFiles, listenerTls, listenerTlsSettings } from "@samsa/metadata/tls";
 import type { Principal } from "../authorization/authorizer.ts";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import { NodeRefusedError } from "../configuration/node-refused-error.ts";
-import { type AllowedChanges, certificateChangeError } from "./certificate-change.ts";
+import { NodeStartError } from "../configuration/node-start-error.ts";
+import { type AllowedCertificateChanges, certificateChangeError } from "./certificate-change.ts";
 import { CertificateExpiryWarnings } from "./certificate-expiry.ts";
 import { certificatePrincipal } from "./principals/certificate-principal.ts";
 import { isTrusted } from "./truststore-check.ts";
@@ -42,7 +42,7 @@ export interface NodeTlsOptions {
 export class NodeTls {
   readonly #world: World;
   readonly #options: NodeTlsOptions;
-  readonly #allowed: AllowedChanges;
+  readonly #allowed: AllowedCertificateChanges;
   readonly #identifiers: ReadonlyMap<string, (certificate: Buffer | undefined) => Principal>;
   readonly #ages: CertificateExpiryWarnings;
   #certificates: Certificates;
@@ -73,14 +73,14 @@ export class NodeTls {
     this.#allowed = { subject: allows("ssl.allow.dn.changes"), names: allows("ssl.allow.san.changes") };
   }
 
-  /** Rejects with `NodeRefusedError` if a TLS listener has no valid certificate. */
+  /** Rejects with `NodeStartError` if a TLS listener has no valid certificate. */
   static async open(world: World, options: NodeTlsOptions): Promise<NodeTls> {
     const { current } = options.configuration;
     const filesSeen = await stateOfFiles(world, options.config, current);
     try {
       return new NodeTls(world, options, await readCertificates(world, options.config, current), filesSeen);
     } catch (error) {
-      throw error instanceof ConfigurationError ? new NodeRefusedError(error.message) : error;
+      throw error instanceof ConfigurationError ? new NodeStartError(error.message) : error;
     }
   }
 
@@ -225,7 +225,7 @@ async function readCertificates({ files }: World, config: Encrypted, broker: Bro
 
 /** The modification times and sizes of the certificates' files. */
 async function stateOfFiles({ files }: World, config: Encrypted, broker: BrokerConfig): Promise<string> {
-  const paths = new Set(encryptedNames(config).flatMap((name) => storeFiles(listenerTlsSettings(broker, name))));
+  const paths = new Set(encryptedNames(config).flatMap((name) => keyStoreFiles(listenerTlsSettings(broker, name))));
   const states = [...paths].map(async (path) => {
     const status = await files.status(path).catch(() => undefined);
     return `${path} ${status?.modifiedMs} ${status?.size}`;

@@ -2,7 +2,7 @@
 import { errorCode } from "@samsa/protocol";
 import type { NodeServices } from "../handlers/node-services.ts";
 
-export interface NamedPartition {
+export interface RequestedPartition {
   /** Empty if no topic has the requested id. */
   readonly topic: string;
   readonly partition: number;
@@ -10,7 +10,7 @@ export interface NamedPartition {
 }
 
 /** The error code for a partition that `services.partitions` does not have. */
-export function missingPartitionError(services: NodeServices, named: NamedPartition): number {
+export function missingPartitionError(services: NodeServices, named: RequestedPartition): number {
   const { topic, partition, usesTopicIds } = named;
   const { partitions } = services;
   if (usesTopicIds && topic === "") return errorCode.UNKNOWN_TOPIC_ID;

@@ -17,7 +17,7 @@ export interface DescribedPartition {
 
 export interface DescribeOptions {
   readonly image: MetadataImage;
-  /** The brokers that clients of the listener can connect to (`reachableIds`). */
+  /** The brokers that clients of the listener can connect to (`reachableBrokerIds`). */
   readonly reachable: ReadonlySet<number>;
   /** In Metadata 0, offline replicas are left out, and that is an error. */
   readonly leaveOutUnavailable: boolean;
@@ -70,7 +70,7 @@ function isOffline({ image, reachable }: DescribeOptions, brokerId: number, dire
   return !broker.logDirs.includes(directory);
 }
 
-export function reachableIds(image: MetadataImage, listenerName: string): ReadonlySet<number> {
+export function reachableBrokerIds(image: MetadataImage, listenerName: string): ReadonlySet<number> {
   return new Set(reachableBrokers(image, listenerName).map(({ nodeId }) => nodeId));
 }
 

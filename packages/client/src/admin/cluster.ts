@@ -13,7 +13,7 @@ import {
   updateFeatures,
 } from "./features.ts";
 import { addVoter, describeQuorum, type Quorum, removeVoter, type Voter, type VoterToAdd } from "./quorum.ts";
-import { checkCode, type Outcome, type Requests } from "./requests/requests.ts";
+import { type Outcome, type Requests, throwOnErrorCode } from "./requests/requests.ts";
 import type { ChangeOptions } from "./topics.ts";
 
 export interface Broker {
@@ -63,7 +63,7 @@ export class ClusterAdmin {
         api: { ...clusterApi, lowestVersion: includeFenced ? fencedBrokersVersion : 0 },
         deadline,
         message: () => (includeFenced ? { includeFencedBrokers: true } : {}),
-        check: ({ errorCode, errorMessage }) => checkCode(errorCode, "DescribeCluster", errorMessage),
+        check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, "DescribeCluster", errorMessage),
       });
       const brokers = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
         id: brokerId,
@@ -115,7 +115,8 @@ export class ClusterAdmin {
       api: unregisterApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ brokerId: broker }),
-      check: ({ errorCode, errorMessage }) => checkCode(errorCode, `unregistering broker ${broker}`, errorMessage),
+      check: ({ errorCode, errorMessage }) =>
+        throwOnErrorCode(errorCode, `unregistering broker ${broker}`, errorMessage),
     });
   }
 

@@ -13,7 +13,13 @@ import { checkOption, text } from "../check-options.ts";
 import type { Target } from "../cluster/cluster.ts";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { checkCode, missingFromResponse, type Outcome, outcomeByCode, type Requests } from "./requests/requests.ts";
+import {
+  missingFromResponse,
+  type Outcome,
+  outcomeOfErrorCode,
+  type Requests,
+  throwOnErrorCode,
+} from "./requests/requests.ts";
 import type { ChangeOptions } from "./topics.ts";
 
 export type ConfigType = keyof typeof configResourceType;
@@ -107,7 +113,9 @@ export class ConfigsAdmin {
       });
       const [returned = missingFromResponse] = results;
       const what = `describing the configuration of ${titleOf(resource)}`;
-      return outcomeByCode(resource, returned, what, () => ({ configs: (results[0]?.configs ?? []).map(entryOf) }));
+      return outcomeOfErrorCode(resource, returned, what, () => ({
+        configs: (results[0]?.configs ?? []).map(entryOf),
+      }));
     });
   }
 
@@ -126,7 +134,7 @@ export class ConfigsAdmin {
         deadline,
         message: () => ({ resources: [{ ...addressOf(change), configs: operationsOf(change) }], validateOnly }),
       });
-      return outcomeByCode(
+      return outcomeOfErrorCode(
         { type: change.type, name: change.name },
         responses[0] ?? missingFromResponse,
         what,
@@ -144,7 +152,7 @@ export class ConfigsAdmin {
       api: { ...listApi, lowestVersion: type === "client-metrics" ? 0 : listAllTypesVersion },
       deadline,
       message: (version) => (version >= listAllTypesVersion ? { resourceTypes: [configResourceType[type]] } : {}),
-      check: ({ errorCode }) => checkCode(errorCode, "ListConfigResources"),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, "ListConfigResources"),
     });
     return configResources.map(({ resourceName }) => resourceName).toSorted();
   }

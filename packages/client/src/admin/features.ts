@@ -4,7 +4,13 @@ import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-respo
 import { updateFeaturesRequest } from "@samsa/protocol/messages/update-features-request";
 import { updateFeaturesResponse } from "@samsa/protocol/messages/update-features-response";
 import type { CallOptions } from "../cluster/deadline.ts";
-import { checkCode, millisecondsLeft, type Outcome, outcomeByCode, type Requests } from "./requests/requests.ts";
+import {
+  millisecondsLeft,
+  type Outcome,
+  outcomeOfErrorCode,
+  type Requests,
+  throwOnErrorCode,
+} from "./requests/requests.ts";
 import type { ChangeOptions } from "./topics.ts";
 
 export interface Feature {
@@ -52,7 +58,7 @@ export async function describeFeatures(
     api: versionsApi,
     deadline: requests.deadline(options),
     message: () => ({ clientSoftwareName: "samsa", clientSoftwareVersion: "admin" }),
-    check: ({ errorCode }) => checkCode(errorCode, "ApiVersions"),
+    check: ({ errorCode }) => throwOnErrorCode(errorCode, "ApiVersions"),
   });
   const levels = new Map(response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
   const features = response.supportedFeatures.map(({ name, minVersion, maxVersion }) => ({
@@ -91,6 +97,6 @@ export async function updateFeatures(
   return updates.map(({ name }) => {
     const own = response.results.find(({ feature }) => feature === name);
     const returned = own === undefined || response.errorCode !== 0 ? response : own;
-    return outcomeByCode({ name }, returned, `changing feature ${name}`, () => ({}));
+    return outcomeOfErrorCode({ name }, returned, `changing feature ${name}`, () => ({}));
   });
 }

@@ -11,7 +11,7 @@ import {
 } from "@samsa/protocol/messages/describe-log-dirs-response";
 import type { CallOptions } from "../cluster/deadline.ts";
 import type { TopicPartition } from "../offsets/topic-partition.ts";
-import { checkCode, type Outcome, outcomeByCode, outcomeOf, type Requests } from "./requests/requests.ts";
+import { type Outcome, outcomeOf, outcomeOfErrorCode, type Requests, throwOnErrorCode } from "./requests/requests.ts";
 
 export interface Replica extends TopicPartition {
   readonly sizeInBytes: number;
@@ -67,7 +67,7 @@ export class LogDirsAdmin {
             api,
             deadline,
             message: () => ({ topics: null }),
-            check: ({ errorCode }) => checkCode(errorCode, "DescribeLogDirs"),
+            check: ({ errorCode }) => throwOnErrorCode(errorCode, "DescribeLogDirs"),
           });
           return { directories: results.map(directoryOf) };
         }),
@@ -91,7 +91,7 @@ export class LogDirsAdmin {
             api: moveApi,
             deadline,
             message: () => ({ dirs: [{ path, topics: [{ name: topic, partitions: [partition] }] }] }),
-            check: ({ results }) => checkCode(results[0]?.partitions[0]?.errorCode ?? -1, what),
+            check: ({ results }) => throwOnErrorCode(results[0]?.partitions[0]?.errorCode ?? -1, what),
           });
           return {};
         }),
@@ -102,7 +102,7 @@ export class LogDirsAdmin {
 
 function directoryOf(returned: DescribeLogDirsResponseDescribeLogDirsResult): LogDirectories["directories"][number] {
   const path = returned.logDir;
-  return outcomeByCode({ path }, returned, `log directory ${path}`, () => ({
+  return outcomeOfErrorCode({ path }, returned, `log directory ${path}`, () => ({
     totalBytes: Number(returned.totalBytes),
     usableBytes: Number(returned.usableBytes),
     isCordoned: returned.isCordoned,

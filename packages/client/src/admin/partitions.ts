@@ -9,12 +9,12 @@ import { listPartitionReassignmentsResponse } from "@samsa/protocol/messages/lis
 import type { CallOptions } from "../cluster/deadline.ts";
 import { byTopic, partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
 import {
-  checkCode,
   inRequestOrder,
   millisecondsLeft,
   type Outcome,
-  outcomeByCode,
+  outcomeOfErrorCode,
   type Requests,
+  throwOnErrorCode,
 } from "./requests/requests.ts";
 
 export interface PartitionToReassign extends TopicPartition {
@@ -80,13 +80,13 @@ export class PartitionsAdmin {
         timeoutMs: millisecondsLeft(deadline),
         ...(version >= factorVersion ? { allowReplicationFactorChange } : {}),
       }),
-      check: ({ errorCode: code, errorMessage }) => checkCode(code, "reassigning partitions", errorMessage),
+      check: ({ errorCode: code, errorMessage }) => throwOnErrorCode(code, "reassigning partitions", errorMessage),
     });
     const returned = response.responses.flatMap(({ name: topic, partitions: ofTopic }) =>
       ofTopic.map((each) => ({ topic, partition: each.partitionIndex, ...each })),
     );
     return inRequestOrder(partitions, returned, partitionName).map((each) =>
-      outcomeByCode(partitionOf(each), each, `reassigning ${partitionName(each)}`, () => ({})),
+      outcomeOfErrorCode(partitionOf(each), each, `reassigning ${partitionName(each)}`, () => ({})),
     );
   }
 
@@ -99,7 +99,7 @@ export class PartitionsAdmin {
       api: listApi,
       deadline,
       message: () => ({ topics: null, timeoutMs: millisecondsLeft(deadline) }),
-      check: ({ errorCode: code, errorMessage }) => checkCode(code, "ListPartitionReassignments", errorMessage),
+      check: ({ errorCode: code, errorMessage }) => throwOnErrorCode(code, "ListPartitionReassignments", errorMessage),
     });
     return response.topics.flatMap(({ name: topic, partitions }) =>
       partitions.map((each) => ({
@@ -138,14 +138,14 @@ export class PartitionsAdmin {
         timeoutMs: millisecondsLeft(deadline),
         ...(version >= electionTypeVersion ? { electionType: electionTypes[election] } : {}),
       }),
-      check: ({ errorCode: code }) => checkCode(code, "electing leaders"),
+      check: ({ errorCode: code }) => throwOnErrorCode(code, "electing leaders"),
     });
     const returned = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
       partitionResult.map((each) => ({ topic, partition: each.partitionId, ...each })),
     );
     return inRequestOrder(partitions ?? [], returned, partitionName).map((each) => {
       if (each.errorCode === errorCode.ELECTION_NOT_NEEDED) return { ...partitionOf(each), isElected: false };
-      return outcomeByCode(partitionOf(each), each, `electing a leader of ${partitionName(each)}`, () => ({
+      return outcomeOfErrorCode(partitionOf(each), each, `electing a leader of ${partitionName(each)}`, () => ({
         isElected: true,
       }));
     });

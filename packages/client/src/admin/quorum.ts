@@ -10,7 +10,7 @@ import { removeRaftVoterRequest } from "@samsa/protocol/messages/remove-raft-vot
 import { removeRaftVoterResponse } from "@samsa/protocol/messages/remove-raft-voter-response";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { checkCode, millisecondsLeft, type Requests } from "./requests/requests.ts";
+import { millisecondsLeft, type Requests, throwOnErrorCode } from "./requests/requests.ts";
 
 export interface QuorumReplica {
   readonly id: number;
@@ -57,9 +57,9 @@ export async function describeQuorum(requests: Requests, options: CallOptions): 
     deadline: requests.deadline(options),
     message: () => ({ topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] }),
     check: ({ errorCode, errorMessage, topics }) => {
-      checkCode(errorCode, "DescribeQuorum", errorMessage);
+      throwOnErrorCode(errorCode, "DescribeQuorum", errorMessage);
       const partition = topics[0]?.partitions[0];
-      checkCode(partition?.errorCode ?? 0, "DescribeQuorum", partition?.errorMessage);
+      throwOnErrorCode(partition?.errorCode ?? 0, "DescribeQuorum", partition?.errorMessage);
     },
   });
   const partition = response.topics[0]?.partitions[0];
@@ -92,7 +92,7 @@ export async function addVoter(requests: Requests, voter: VoterToAdd, options: C
       voterDirectoryId: voter.directoryId,
       listeners: voter.endpoints.map(({ name, host, port }) => ({ name, host, port })),
     }),
-    check: ({ errorCode, errorMessage }) => checkCode(errorCode, what, errorMessage),
+    check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage),
   });
 }
 
@@ -104,7 +104,7 @@ export async function removeVoter(requests: Requests, voter: Voter, options: Cal
     api: removeApi,
     deadline: requests.deadline(options),
     message: () => ({ clusterId: null, voterId: voter.id, voterDirectoryId: voter.directoryId }),
-    check: ({ errorCode, errorMessage }) => checkCode(errorCode, what, errorMessage),
+    check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage),
   });
 }
 

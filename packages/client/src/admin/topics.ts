@@ -11,12 +11,12 @@ import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { checkSettings } from "./configs.ts";
 import {
-  checkCode,
   inRequestOrder,
   millisecondsLeft,
   type Outcome,
-  outcomeByCode,
+  outcomeOfErrorCode,
   type Requests,
+  throwOnErrorCode,
 } from "./requests/requests.ts";
 import { topicsByName } from "./requests/topics-by-name.ts";
 
@@ -97,7 +97,7 @@ export class TopicsAdmin {
       check: ({ topics: returned }) => checkController(returned),
     });
     return inRequestOrder(topics, response.topics, byName).map((topic) =>
-      outcomeByCode({ name: topic.name }, topic, `creating topic ${topic.name}`, () => ({
+      outcomeOfErrorCode({ name: topic.name }, topic, `creating topic ${topic.name}`, () => ({
         id: topic.topicId,
         partitions: topic.numPartitions,
         replicationFactor: topic.replicationFactor,
@@ -122,7 +122,7 @@ export class TopicsAdmin {
     return inRequestOrder(requested, response.responses, byName).map((topic) => {
       const name = topic.name ?? "";
       if (topic.errorCode === errorCode.NONE) this.#requests.cluster.removed(name);
-      return outcomeByCode({ name }, topic, `deleting topic ${name}`, () => ({}));
+      return outcomeOfErrorCode({ name }, topic, `deleting topic ${name}`, () => ({}));
     });
   }
 
@@ -148,7 +148,7 @@ export class TopicsAdmin {
       check: ({ results }) => checkController(results),
     });
     return inRequestOrder(topics, response.results, byName).map((topic) =>
-      outcomeByCode({ name: topic.name }, topic, `adding partitions to topic ${topic.name}`, () => ({})),
+      outcomeOfErrorCode({ name: topic.name }, topic, `adding partitions to topic ${topic.name}`, () => ({})),
     );
   }
 }
@@ -169,5 +169,5 @@ function messageOf({ name, partitions, replicationFactor, assignments, configs =
 /** Before KRaft another broker can become the controller. The old one then rejects each topic with NOT_CONTROLLER. */
 function checkController(returned: readonly { readonly errorCode: number }[]): void {
   if (returned.some((topic) => topic.errorCode === errorCode.NOT_CONTROLLER))
-    checkCode(errorCode.NOT_CONTROLLER, "changing the topics");
+    throwOnErrorCode(errorCode.NOT_CONTROLLER, "changing the topics");
 }

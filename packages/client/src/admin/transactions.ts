@@ -17,12 +17,12 @@ import { KafkaError } from "../kafka-error.ts";
 import { byTopic, type TopicPartition } from "../offsets/topic-partition.ts";
 import { type FindHangingOptions, findHangingTransactions } from "./hanging-transactions.ts";
 import {
-  checkCode,
   type OnMissing,
   type Outcome,
-  outcomeByCode,
   outcomeOf,
+  outcomeOfErrorCode,
   type Requests,
+  throwOnErrorCode,
 } from "./requests/requests.ts";
 import { sendToLeaders } from "./requests/send-to-leaders.ts";
 
@@ -119,7 +119,7 @@ export class TransactionsAdmin {
           ...(durationMs === undefined ? {} : { durationFilter: durationMs }),
           ...(transactionalIdPattern === undefined ? {} : { transactionalIdPattern }),
         }),
-        check: ({ errorCode }) => checkCode(errorCode, "ListTransactions"),
+        check: ({ errorCode }) => throwOnErrorCode(errorCode, "ListTransactions"),
       },
       onMissing,
     );
@@ -150,7 +150,7 @@ export class TransactionsAdmin {
             api: describeApi,
             deadline,
             message: () => ({ transactionalIds: [transactionalId] }),
-            check: (response) => checkCode(response.transactionStates[0]?.errorCode ?? 0, what),
+            check: (response) => throwOnErrorCode(response.transactionStates[0]?.errorCode ?? 0, what),
           });
           const [found] = transactionStates;
           if (found === undefined)
@@ -189,16 +189,21 @@ export class TransactionsAdmin {
       return response.topics.flatMap(({ name: topic, partitions: returned }) =>
         returned.map((found) => {
           const item = { topic, partition: found.partitionIndex };
-          return outcomeByCode(item, found, `describing the producers of ${topic}-${found.partitionIndex}`, () => ({
-            producers: found.activeProducers.map((producer) => ({
-              producerId: Number(producer.producerId),
-              producerEpoch: producer.producerEpoch,
-              lastSequence: producer.lastSequence,
-              lastTimestamp: Number(producer.lastTimestamp),
-              coordinatorEpoch: producer.coordinatorEpoch,
-              transactionStartOffset: Number(producer.currentTxnStartOffset),
-            })),
-          }));
+          return outcomeOfErrorCode(
+            item,
+            found,
+            `describing the producers of ${topic}-${found.partitionIndex}`,
+            () => ({
+              producers: found.activeProducers.map((producer) => ({
+                producerId: Number(producer.producerId),
+                producerEpoch: producer.producerEpoch,
+                lastSequence: producer.lastSequence,
+                lastTimestamp: Number(producer.lastTimestamp),
+                coordinatorEpoch: producer.coordinatorEpoch,
+                transactionStartOffset: Number(producer.currentTxnStartOffset),
+              })),
+            }),
+          );
         }),
       );
     });
@@ -241,7 +246,12 @@ export class TransactionsAdmin {
       });
       const returned = response.markers[0]?.topics[0]?.partitions[0] ?? { errorCode: -1 };
       return [
-        outcomeByCode({ topic, partition }, returned, `aborting a transaction in ${topic}-${partition}`, () => ({})),
+        outcomeOfErrorCode(
+          { topic, partition },
+          returned,
+          `aborting a transaction in ${topic}-${partition}`,
+          () => ({}),
+        ),
       ];
     });
     if (outcome?.error !== undefined) throw outcome.error;
@@ -256,7 +266,7 @@ export class TransactionsAdmin {
       api: initApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ transactionalId, transactionTimeoutMs: 1, producerId: -1, producerEpoch: -1 }),
-      check: ({ errorCode }) => checkCode(errorCode, what),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, what),
     });
   }
 }

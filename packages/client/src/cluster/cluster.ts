@@ -14,18 +14,18 @@ import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinato
 import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import type { Api, MessageOf } from "../connections/api.ts";
-import { type BrokerAddress, behindGateway, formatBroker } from "../connections/broker-address.ts";
+import type { Api, RequestBuilder } from "../connections/api.ts";
+import { type BrokerAddress, formatBroker, gatewayAddressOf } from "../connections/broker-address.ts";
 import type { BrokerConnection } from "../connections/broker-connection.ts";
 import type { ConnectionPurpose, Connections } from "../connections/connections.ts";
 import type { ClientActivity } from "../diagnostics/activity.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { type ClusterMetadata, mergeMetadataResponse, noMetadata, type TopicInfo } from "./cluster-metadata.ts";
-import { CoordinatorSearches } from "./coordinator-searches.ts";
+import { CoordinatorLookups } from "./coordinator-lookups.ts";
 import { Deadline } from "./deadline.ts";
-import { firstResponse } from "./first-response.ts";
 import { MetadataSource } from "./metadata-source.ts";
-import { purposeOf } from "./purposes.ts";
+import { defaultConnectionPurpose } from "./purposes.ts";
+import { sendToFirstAvailableBroker } from "./send-to-first-available-broker.ts";
 
 /** The broker that receives a request. */
 export type Target =
@@ -72,14 +72,14 @@ export class Cluster {
   /** The addresses for which a warning was already logged. */
   readonly #refused = new Set<string>();
   readonly #coordinators = new Map<string, BrokerAddress>();
-  readonly #searches: CoordinatorSearches;
+  readonly #searches: CoordinatorLookups;
   /** The number of metadata requests without a response since the last successful one. */
   #unanswered = 0;
 
   constructor(options: ClusterOptions) {
     this.#options = options;
     this.world = options.world;
-    this.#searches = new CoordinatorSearches(options.world.clock);
+    this.#searches = new CoordinatorLookups(options.world.clock);
     this.activity = options.activity;
     const { world, metadataAgeMsMax } = options;
     const send = (topics: readonly string[] | null, mayCreate: boolean) => this.#requestMetadata(topics, mayCreate);
@@ -196,8 +196,8 @@ export class Cluster {
   async send<Request, Response>(
     target: Target,
     api: Api<Request, Response>,
-    messageOf: MessageOf<Request>,
-    { deadline, purpose = purposeOf(api.request), requestTimeoutMs }: SendRequestOptions,
+    messageOf: RequestBuilder<Request>,
+    { deadline, purpose = defaultConnectionPurpose(api.request), requestTimeoutMs }: SendRequestOptions,
   ): Promise<Response> {
     const options = requestTimeoutMs === undefined ? {} : { timeoutMs: requestTimeoutMs };
     const name = api.request.name.replace(/Request$/, "");
@@ -331,7 +331,7 @@ export class Cluster {
   /** A client behind a gateway cannot use the addresses that brokers have among themselves. */
   #reachable(id: number, address: BrokerAddress): BrokerAddress {
     const gateway = this.#options.bootstrap[0]?.url;
-    return gateway === undefined ? address : behindGateway(gateway, id, address);
+    return gateway === undefined ? address : gatewayAddressOf(gateway, id, address);
   }
 
   /**
@@ -395,7 +395,7 @@ export class Cluster {
   ): Promise<T> {
     const addresses = this.#candidates();
     const where = addresses.map(formatBroker).join(", ");
-    const responding = firstResponse({
+    const responding = sendToFirstAvailableBroker({
       clock: this.world.clock,
       addresses,
       send: async (address) => send(await this.#reach(address, purpose, addresses.length > 1)),

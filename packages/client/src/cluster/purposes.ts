@@ -21,6 +21,6 @@ const purposes: ReadonlyMap<number, ConnectionPurpose> = new Map<number, Connect
 ]);
 
 /** Returns the connection for a request whose sender has not chosen one. */
-export function purposeOf({ apiKey: key }: { readonly apiKey: number }): ConnectionPurpose {
+export function defaultConnectionPurpose({ apiKey: key }: { readonly apiKey: number }): ConnectionPurpose {
   return purposes.get(key) ?? "administration";
 }

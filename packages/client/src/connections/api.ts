@@ -18,4 +18,4 @@ export interface PooledResponse<Response> {
 }
 
 /** Builds the request for the version that the broker supports. */
-export type MessageOf<Request> = (version: number) => Encodable<Request>;
+export type RequestBuilder<Request> = (version: number) => Encodable<Request>;

@@ -1,6 +1,6 @@
 /** The addresses of brokers, as people write them. */
 import type { TlsOptions } from "@samsa/env";
-import { show } from "../check-options.ts";
+import { formatOptionValue } from "../check-options.ts";
 import { KafkaError } from "../kafka-error.ts";
 
 export interface BrokerAddress {
@@ -39,7 +39,10 @@ export function parseBrokers(brokers: string | readonly string[], tls: TlsOption
   }
   const plain = tls !== undefined ? undefined : addresses.find((address) => encryptedForm.test(address));
   if (plain !== undefined)
-    throw new KafkaError("BAD_OPTION", `${show(plain)} is an address for TLS, which requires the option tls: true`);
+    throw new KafkaError(
+      "BAD_OPTION",
+      `${formatOptionValue(plain)} is an address for TLS, which requires the option tls: true`,
+    );
   return addresses.map(parseBroker);
 }
 
@@ -59,11 +62,11 @@ function parseGateway(text: string, tls: TlsOptions | undefined): BrokerAddress 
 
 /** Without the query and the user, which may be secret. */
 function shown(url: string): string {
-  return show(url.replace(/\?.*$/, "").replace(/\/\/[^/]*@/, "//"));
+  return formatOptionValue(url.replace(/\?.*$/, "").replace(/\/\/[^/]*@/, "//"));
 }
 
 /** Returns the address of a broker for a client that uses the gateway: `wss://host/kafka/3` for broker 3. */
-export function behindGateway(gateway: string, id: number, { host, port }: BrokerAddress): BrokerAddress {
+export function gatewayAddressOf(gateway: string, id: number, { host, port }: BrokerAddress): BrokerAddress {
   const url = new URL(gateway);
   url.pathname = `${url.pathname.replace(/\/$/, "")}/${id}`;
   return { host, port, url: url.href };
@@ -74,7 +77,7 @@ function parseBroker(text: string): BrokerAddress {
   if (address.includes("://"))
     throw new KafkaError(
       "BAD_OPTION",
-      `${show(text)} is not a broker address: this client only supports Kafka's protocol, so use host:port, or the wss:// address of a gateway`,
+      `${formatOptionValue(text)} is not a broker address: this client only supports Kafka's protocol, so use host:port, or the wss:// address of a gateway`,
     );
   const { ipv6, host, port } = addressForm.exec(address)?.groups ?? {};
   const name = ipv6 ?? host;

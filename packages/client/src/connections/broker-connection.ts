@@ -14,12 +14,12 @@ import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-reques
 import { type ApiVersionsResponse, apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import { connectForFrames, type FrameClient } from "@samsa/transport";
 import { KafkaError } from "../kafka-error.ts";
-import type { Api, MessageOf, PooledResponse } from "./api.ts";
+import type { Api, PooledResponse, RequestBuilder } from "./api.ts";
 import { type BrokerAddress, formatBroker } from "./broker-address.ts";
 import { connectError, encodingError, noResponseError, notKafkaError } from "./connection-errors.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";
-import { freshBuffers, reusedBuffers } from "./fresh-buffers.ts";
-import { HeldRequests } from "./held-requests.ts";
+import { DelayedRequests } from "./delayed-requests.ts";
+import { reusedBuffers, unpooledBuffers } from "./unpooled-buffers.ts";
 import { withTimeout } from "./with-timeout.ts";
 
 /** A response may be as large as one record, whatever limit a consumer sets. */
@@ -76,7 +76,7 @@ export class BrokerConnection {
   #renewAtMs = Number.POSITIVE_INFINITY;
   /** When the authenticated session expires. */
   #expiresMs = Number.POSITIVE_INFINITY;
-  readonly #held = new HeldRequests();
+  readonly #held = new DelayedRequests();
   /** The total time for which the broker has throttled this connection. */
   #throttledMs = 0;
   #isRetired = false;
@@ -113,7 +113,7 @@ export class BrokerConnection {
     const options = {
       ...address,
       tls: typeof tls === "function" ? tls() : tls,
-      pool: pool === undefined ? freshBuffers : reusedBuffers(pool),
+      pool: pool === undefined ? unpooledBuffers : reusedBuffers(pool),
       frameBytesMax,
       firstFrameBytesMax,
       inFlightMax,
@@ -196,7 +196,7 @@ export class BrokerConnection {
   /** Rejects with a KafkaError. It is then unknown whether the broker has processed the request. */
   async call<Request, Response>(
     api: Api<Request, Response>,
-    messageOf: MessageOf<Request>,
+    messageOf: RequestBuilder<Request>,
     options: { readonly timeoutMs?: number } = {},
   ): Promise<Response> {
     const version = this.versionOf(api);
@@ -207,13 +207,13 @@ export class BrokerConnection {
   /** Like `call`, but for large responses in pooled memory. The caller must release the frame. */
   async callOnLoan<Request, Response>(
     api: Api<Request, Response>,
-    messageOf: MessageOf<Request>,
+    messageOf: RequestBuilder<Request>,
   ): Promise<PooledResponse<Response>> {
     return this.#callIn(this.versionOf(api), api, messageOf, this.#settings.requestTimeoutMs);
   }
 
   /** Sends a request without a response (Produce with acks 0). Resolves when its bytes were sent. */
-  async send<Request, Response>(api: Api<Request, Response>, messageOf: MessageOf<Request>): Promise<void> {
+  async send<Request, Response>(api: Api<Request, Response>, messageOf: RequestBuilder<Request>): Promise<void> {
     const version = this.versionOf(api);
     const { clientId, requestTimeoutMs } = this.#settings;
     const encode = (id: number) => {
@@ -268,7 +268,7 @@ export class BrokerConnection {
   async #callIn<Request, Response>(
     version: number,
     api: Api<Request, Response>,
-    messageOf: MessageOf<Request>,
+    messageOf: RequestBuilder<Request>,
     timeoutMs: number,
   ): Promise<PooledResponse<Response>> {
     const call = async () => this.#frames.call(api, version, messageOf(version));

@@ -1,12 +1,12 @@
 /** Describes problems with an address, a connection or a request, so that the reader can fix them. */
-import { invalidResponseCode, notWritableCode } from "@samsa/transport";
+import { invalidResponseCode, unencodableRequestCode } from "@samsa/transport";
 import { KafkaError } from "../kafka-error.ts";
 import { type BrokerAddress, formatBroker } from "./broker-address.ts";
 
 /** `hint` is added to the message of a connection that was closed before the response. */
 export function noResponseError(address: BrokerAddress, api: string, error: unknown, hint: string): KafkaError {
   if (KafkaError.is(error)) return error;
-  if (codeOf(error) === notWritableCode) return encodingError(error);
+  if (codeOf(error) === unencodableRequestCode) return encodingError(error);
   return new KafkaError(
     "CONNECTION_FAILED",
     `${formatBroker(address)} did not respond to ${api}: ${textOf(error)}${hint}`,
@@ -36,7 +36,7 @@ export function connectError(address: BrokerAddress, error: unknown): KafkaError
     EHOSTUNREACH: `no route to ${where}`,
     ETIMEDOUT: `${where} does not respond`,
   };
-  const reason = reasons[code] ?? tlsReason(code, where) ?? `cannot connect to ${where}: ${textOf(error)}`;
+  const reason = reasons[code] ?? describeTlsError(code, where) ?? `cannot connect to ${where}: ${textOf(error)}`;
   return new KafkaError("CONNECTION_FAILED", reason, { cause: error, retriable: !isForGood(code) });
 }
 
@@ -48,7 +48,7 @@ const noTcpCode = "ERR_NO_TCP";
  * that is stopping resets its connections too.
  */
 function isForGood(code: string): boolean {
-  return code === noTcpCode || (code !== "ECONNRESET" && tlsReason(code, "") !== undefined);
+  return code === noTcpCode || (code !== "ECONNRESET" && describeTlsError(code, "") !== undefined);
 }
 
 function codeOf(error: unknown): string {
@@ -56,7 +56,7 @@ function codeOf(error: unknown): string {
 }
 
 /** Returns undefined if the error is none of TLS. `code`: Node's error code. */
-export function tlsReason(code: string, where: string): string | undefined {
+export function describeTlsError(code: string, where: string): string | undefined {
   // Samsa's nodes reject a certificate with the second one.
   if (/ALERT.*(CERTIFICATE|BAD_RECORD_MAC)/.test(code))
     return `${where} requires a client certificate that it trusts; set tls: { cert, key }`;

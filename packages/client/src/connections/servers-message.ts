@@ -11,7 +11,7 @@ import {
   type DescribeClusterResponse,
   describeClusterResponse,
 } from "@samsa/protocol/messages/describe-cluster-response";
-import { readTaggedText } from "./sasl/forwarded-field.ts";
+import { readTaggedString } from "./sasl/forwarded-field.ts";
 
 /** `idle`: the server starts when it is needed. */
 export type ServerState = "starting" | "ready" | "idle" | "restarting" | "failed";
@@ -83,7 +83,7 @@ export const serversRequest: MessageCodec<ServersRequest> = {
   decode(reader, version) {
     if (version > 0) return describeClusterRequest.decode(reader, version);
     const includeClusterAuthorizedOperations = reader.bool("includeClusterAuthorizedOperations");
-    const text = readTaggedText(reader, tag);
+    const text = readTaggedString(reader, tag);
     return {
       ...{ includeClusterAuthorizedOperations, endpointType: brokerEndpoints, includeFencedBrokers: false },
       includeServers: text !== undefined,
@@ -128,7 +128,7 @@ export const serversResponse: MessageCodec<ServersResponse> = {
       brokers: Array.from({ length: reader.compactArrayLength(brokerBytesMin, "brokers") }, () => readBroker(reader)),
       clusterAuthorizedOperations: reader.int32("clusterAuthorizedOperations"),
     };
-    const text = readTaggedText(reader, tag);
+    const text = readTaggedString(reader, tag);
     return text === undefined ? response : { ...response, ofBroker: JSON.parse(text) as ServersOfBroker };
   },
 };

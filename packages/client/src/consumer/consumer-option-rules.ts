@@ -1,11 +1,11 @@
 /** The rules for the options of a consumer. */
 import type { Logger } from "@samsa/env";
 import {
+  anyOfRules,
   atLeast,
   callback,
   checkOption,
   checkOptions,
-  either,
   flag,
   listOf,
   type OptionRules,
@@ -26,7 +26,7 @@ export const nameRule: Rule = {
   says: "a non-empty string",
 };
 const pattern: Rule = { admits: (value) => object.admits(value) && "source" in (value as object), says: "a RegExp" };
-export const topicsRule: Rule = either(
+export const topicsRule: Rule = anyOfRules(
   "a topic name, a list of names, or a RegExp",
   nameRule,
   listOf(nameRule),
@@ -53,14 +53,14 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   partitions: listOf(partition),
   until: oneOf("end"),
   // Java's numbers for the first and the last record work too.
-  from: either(
+  from: anyOfRules(
     '"earliest", "latest", "none", or a time in milliseconds',
     oneOf("earliest", "latest", "none"),
     atLeast(-2),
   ),
   key: object,
   value: object,
-  onBadRecord: either(
+  onBadRecord: anyOfRules(
     '"stop", "skip", { deadLetterTopic } or a function',
     oneOf("stop", "skip"),
     deadLetters,

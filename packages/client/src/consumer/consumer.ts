@@ -16,11 +16,11 @@ import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { type Committable, type GroupIdentity, listOfRecords, type OffsetToCommit } from "../offsets/group-identity.ts";
-import { offsetsAt, specialTimestamp } from "../offsets/list-offsets.ts";
+import { type Committable, type GroupIdentity, type OffsetToCommit, toRecordList } from "../offsets/group-identity.ts";
+import { offsetsForTimestamp, specialTimestamp } from "../offsets/list-offsets.ts";
 import { isRetriablePartitionError } from "../offsets/retriable-errors.ts";
 import type { LogPosition, TopicPartition } from "../offsets/topic-partition.ts";
-import { originOf, preparedUnless, prepareRecord } from "../values/prepare-record.ts";
+import { prepareRecord, recordOriginOf, waitUntilPrepared } from "../values/prepare-record.ts";
 import { decodeValue, type ValueType } from "../values/value-type.ts";
 import { ConsumedRecord } from "./consumed-record.ts";
 import { checkCount, checkOffset, checkTime, checkTopics } from "./consumer-option-rules.ts";
@@ -36,11 +36,16 @@ import { HandlerTimeout } from "./handler-timeout.ts";
 import { KeyOrderedRunner } from "./key-ordered-runner.ts";
 import { LoopContext } from "./loop-context.ts";
 import { EndOffsetWatcher } from "./reading/end-offset-watcher.ts";
+import {
+  FetchedRecordIterator,
+  markProcessed,
+  type RecordInProgress,
+  takeRecordBatch,
+} from "./reading/fetched-record-iterator.ts";
 import { Fetcher } from "./reading/fetcher.ts";
 import { NewPartitions } from "./reading/new-partitions.ts";
 import type { PartitionState } from "./reading/partition-state.ts";
 import { Positions } from "./reading/positions.ts";
-import { finish, ReadyRecords, type TakenRecord, takeMore } from "./reading/ready-records.ts";
 import { ReceivedRecord } from "./received-record.ts";
 
 export interface ConsumerContext {
@@ -77,11 +82,11 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   readonly #membership: Membership;
   /** Undefined if the application assigns the partitions itself. */
   readonly #topics: SubscribedTopics | undefined;
-  readonly #ready: ReadyRecords;
+  readonly #ready: FetchedRecordIterator;
   /** Undefined without the option `until`. */
   readonly #endWatch: EndOffsetWatcher | undefined;
   readonly #limit: HandlerTimeout;
-  readonly #loops = new LoopContext<TakenRecord>();
+  readonly #loops = new LoopContext<RecordInProgress>();
   /** True while the membership is running. After a failure the next loop restarts it. */
   #isMember = false;
   #isConnected = false;
@@ -136,7 +141,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       truncated: (partition, position) => this.#goBack(partition, position),
       recreated: (partition) => this.#beginNewTopic(partition),
     });
-    this.#ready = new ReadyRecords({
+    this.#ready = new FetchedRecordIterator({
       hasRoom: () => this.#fetcher.wake(),
       isEmpty: () => this.#retryFailed(),
     });
@@ -197,7 +202,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
           yield record;
           this.#limit.done();
         }
-        finish(taken);
+        markProcessed(taken);
       }
     } finally {
       this.#endLoop();
@@ -213,7 +218,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       for (;;) {
         const first = await this.#ready.next();
         if (first === undefined) return;
-        const taken = takeMore(first, recordsMax, bytesMax);
+        const taken = takeRecordBatch(first, recordsMax, bytesMax);
         first.progress.join(taken.length);
         const records: ConsumedRecord<Key, Value>[] = [];
         let validCount = 0;
@@ -235,7 +240,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
           yield records;
           this.#limit.done();
         }
-        for (const each of taken.slice(0, validCount)) finish(each);
+        for (const each of taken.slice(0, validCount)) markProcessed(each);
         if (validCount === taken.length) continue;
         if (this.#continuesAfter(first)) throw failure;
         this.#abandon();
@@ -246,7 +251,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** False if the partition was sought, paused or revoked since the record was taken, or the consumer was closed. */
-  #continuesAfter({ state, progress }: TakenRecord): boolean {
+  #continuesAfter({ state, progress }: RecordInProgress): boolean {
     const isStopped = state.isPaused || state.isLeaving || state.isGone || this.#closing !== undefined;
     return !isStopped && state.progress === progress;
   }
@@ -273,7 +278,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
           const prepared = this.#prepared(taken);
           if (prepared !== undefined && !(await prepared)) return;
           await this.#handle(taken, handler);
-          finish(taken);
+          markProcessed(taken);
         });
       }
       await lanes.idle();
@@ -282,7 +287,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     }
   }
 
-  async #handle(taken: TakenRecord, handler: (record: ConsumedRecord<Key, Value>) => unknown): Promise<void> {
+  async #handle(taken: RecordInProgress, handler: (record: ConsumedRecord<Key, Value>) => unknown): Promise<void> {
     // The record had to wait for another one with its key, whose handler has closed the consumer.
     if (taken.state.isGone) return;
     const record = await this.#decoded(taken);
@@ -321,7 +326,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    * those after them.
    */
   async commit(records?: Committable | readonly Committable[], options: CallOptions = {}): Promise<void> {
-    const given = records === undefined ? undefined : listOfRecords("consumer.commit", records);
+    const given = records === undefined ? undefined : toRecordList("consumer.commit", records);
     await this.#commits.commit(given, this.#deadline(options));
   }
 
@@ -500,13 +505,13 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    * Returns undefined if the record can be deserialized at once. Resolves with false if the consumer is closed before
    * the types have what they need; the record is then not finished.
    */
-  #prepared({ raw }: TakenRecord): Promise<boolean> | undefined {
+  #prepared({ raw }: RecordInProgress): Promise<boolean> | undefined {
     const preparing = prepareRecord(this.#types as never, raw);
-    return preparing === undefined ? undefined : preparedUnless(this.#ending.signal, preparing);
+    return preparing === undefined ? undefined : waitUntilPrepared(this.#ending.signal, preparing);
   }
 
   /** Returns undefined if the record is skipped as a bad record. */
-  async #decoded(taken: TakenRecord): Promise<ConsumedRecord<Key, Value> | undefined> {
+  async #decoded(taken: RecordInProgress): Promise<ConsumedRecord<Key, Value> | undefined> {
     const { state, raw } = taken;
     const { topic, partition } = state;
     const { offset, timestamp, leaderEpoch, headers } = raw;
@@ -514,9 +519,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const { key: keyType, value: valueType } = this.#types;
     const where = `of the record at offset ${offset} of ${state.name}`;
     try {
-      const keyOrigin = originOf(keyType as never, "key", headers);
+      const keyOrigin = recordOriginOf(keyType as never, "key", headers);
       const key = raw.key === null ? (null as Key) : decodeValue(keyType, raw.key, () => `the key ${where}`, keyOrigin);
-      const valueOrigin = originOf(valueType as never, "value", headers);
+      const valueOrigin = recordOriginOf(valueType as never, "value", headers);
       const value = decodeValue(valueType, raw.value, () => `the value ${where}`, valueOrigin);
       const fields = { topic, partition, offset, timestamp, key, value, leaderEpoch };
       return new ConsumedRecord(fields, headers, this.#commits, taken.topicId);
@@ -527,7 +532,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** Rejects if the loop must end. */
-  async #bad(taken: TakenRecord, error: unknown): Promise<void> {
+  async #bad(taken: RecordInProgress, error: unknown): Promise<void> {
     const { state, raw } = taken;
     const { onBadRecord = "stop" } = this.#options;
     if (onBadRecord === "stop") throw error;
@@ -556,7 +561,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     try {
       const { isReadCommitted } = settings;
       const options = { isReadCommitted, deadline: this.#deadline({}) };
-      const [first] = await offsetsAt(cluster, [state], specialTimestamp.earliest, options);
+      const [first] = await offsetsForTimestamp(cluster, [state], specialTimestamp.earliest, options);
       // It may have moved to another position, or to another member.
       if (state.isGone || state.seeks !== seeks) return;
       if (first === undefined || first.offset <= offset) this.#startOver(state);
@@ -615,7 +620,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     checkTime("consumer.seek", timestamp);
     const { cluster, settings } = this.#context;
     const { isReadCommitted } = settings;
-    const [found] = await offsetsAt(cluster, [state], timestamp, { isReadCommitted, deadline });
+    const [found] = await offsetsForTimestamp(cluster, [state], timestamp, { isReadCommitted, deadline });
     if (found !== undefined) state.seek(found.offset);
   }
 

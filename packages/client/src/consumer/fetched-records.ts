@@ -21,9 +21,9 @@ import {
   visitRecords,
 } from "@samsa/protocol/records";
 import { KafkaError } from "../kafka-error.ts";
-import { endOf, isCompleteBatch, isMessage, lastOffsetOf } from "./reading/batches/batch-bounds.ts";
+import { batchEndPosition, isCompleteBatch, isMessage, lastOffsetOf } from "./reading/batches/batch-bounds.ts";
 import { type AbortedTransaction, ReadableBatches } from "./reading/batches/batches-of.ts";
-import { keepHeaders, type RawRecord } from "./reading/batches/raw-record.ts";
+import { copyHeaderBytes, type RawRecord } from "./reading/batches/raw-record.ts";
 
 /** How many record objects are created at a time. */
 const recordsAtOnce = 64;
@@ -115,7 +115,7 @@ export class FetchedRecords {
     while (taken.length < recordsAtOnce && isMessage(records, this.#at) && this.#isWhole) {
       const from = this.nextOffset;
       try {
-        const end = endOf(records, this.#at);
+        const end = batchEndPosition(records, this.#at);
         const lastOffset = lastOffsetOf(records, this.#at);
         const message = lastOffset < from ? noRecords : records.subarray(this.#at, end);
         for (const each of readMessageSet(message, { decompressedBytesMax: inflatedBytesMax }))
@@ -146,7 +146,7 @@ export class FetchedRecords {
         if (view.offset < from) return;
         const { offset, key, value } = view;
         const timestamp = Number(view.timestamp);
-        taken.push({ offset, timestamp, timestampType, leaderEpoch, key, value, headers: keepHeaders(view) });
+        taken.push({ offset, timestamp, timestampType, leaderEpoch, key, value, headers: copyHeaderBytes(view) });
       },
     );
     const last = taken.at(-1);

@@ -1,5 +1,5 @@
 /** What a commit names: a member of a group, offsets, and records that were consumed. */
-import { isObject, show } from "../check-options.ts";
+import { formatOptionValue, isObject } from "../check-options.ts";
 import { KafkaError } from "../kafka-error.ts";
 
 /**
@@ -71,8 +71,11 @@ export interface Committable {
  * A record or a list of them. Only what is neither is looked at closely, because applications may commit each record.
  * Throws KafkaError BAD_OPTION.
  */
-export function listOfRecords(caller: string, records: Committable | readonly Committable[]): readonly Committable[] {
+export function toRecordList(caller: string, records: Committable | readonly Committable[]): readonly Committable[] {
   if (Array.isArray(records)) return records;
   if (isObject(records) && "topic" in records) return [records];
-  throw new KafkaError("BAD_OPTION", `${caller}: records is ${show(records)}; expected a record or a list of records`);
+  throw new KafkaError(
+    "BAD_OPTION",
+    `${caller}: records is ${formatOptionValue(records)}; expected a record or a list of records`,
+  );
 }

@@ -16,11 +16,11 @@ export const specialTimestamp = { latest: -1, earliest: -2 } as const;
  * Returns for each partition the offset of the first record whose timestamp is not older, or the offset for a special
  * timestamp. If there is no such record, it is the end offset.
  */
-export async function offsetsAt(
+export async function offsetsForTimestamp(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
   timestamp: number,
-  { isReadCommitted, deadline }: ListingOptions,
+  { isReadCommitted, deadline }: ListOffsetsOptions,
 ): Promise<(TopicPartitionOffset & LogPosition)[]> {
   return cluster.persist("listing offsets", deadline, async () => {
     for (const { topic } of partitions) await cluster.topic(topic, deadline);
@@ -40,7 +40,7 @@ export async function offsetsAt(
   });
 }
 
-export interface ListingOptions {
+export interface ListOffsetsOptions {
   readonly isReadCommitted: boolean;
   readonly deadline: Deadline;
 }
@@ -49,13 +49,13 @@ export type ListOffsetsResult =
   | (TopicPartitionOffset & LogPosition)
   | (TopicPartition & { readonly error: KafkaError });
 
-/** Like `offsetsAt`, but sends only one request to the partitions' leader. Rejects if the whole request fails. */
+/** Like `offsetsForTimestamp`, but sends only one request to the partitions' leader. Rejects if the whole request fails. */
 export async function sendListOffsets(
   cluster: Cluster,
   broker: number,
   partitions: readonly TopicPartition[],
   timestamp: number,
-  options: ListingOptions,
+  options: ListOffsetsOptions,
 ): Promise<ListOffsetsResult[]> {
   const topics = byTopic(partitions, ({ partition }) => ({
     partitionIndex: partition,

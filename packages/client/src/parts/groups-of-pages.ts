@@ -1,7 +1,7 @@
 /** The same names as in `groups.ts`, for web pages: only members of groups load them. */
 import type { Deadline } from "../cluster/deadline.ts";
 import type { AssignmentOwner, Membership } from "../consumer/group/membership.ts";
-import { loadPart } from "../load-part.ts";
+import { importClientModule } from "../import-client-module.ts";
 import type * as groups from "./groups.ts";
 
 export function groupMembership(...given: Parameters<typeof groups.groupMembership>): Membership {
@@ -9,10 +9,10 @@ export function groupMembership(...given: Parameters<typeof groups.groupMembersh
 }
 
 export const sendOffsetFetch: typeof groups.sendOffsetFetch = async (...given) =>
-  (await loadPart(() => import("./groups.ts"))).sendOffsetFetch(...given);
+  (await importClientModule(() => import("./groups.ts"))).sendOffsetFetch(...given);
 
 export const commitOffsets: typeof groups.commitOffsets = async (...given) =>
-  (await loadPart(() => import("./groups.ts"))).commitOffsets(...given);
+  (await importClientModule(() => import("./groups.ts"))).commitOffsets(...given);
 
 class LateMembership implements Membership {
   readonly #load: () => Promise<Membership>;
@@ -30,7 +30,7 @@ class LateMembership implements Membership {
   start(owner: AssignmentOwner): void {
     if (this.#membership !== undefined) this.#membership.start(owner);
     else
-      this.#starting = loadPart(this.#load).then(
+      this.#starting = importClientModule(this.#load).then(
         (membership) => {
           this.#membership = membership;
           membership.start(owner);

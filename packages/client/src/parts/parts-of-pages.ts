@@ -2,7 +2,7 @@
  * The same names as in `parts.ts`, for web pages: what a page does not use is not loaded. The arguments of constructors
  * are checked when the part is loaded, so the first call rejects instead.
  */
-import { lazy } from "./lazy.ts";
+import { lazyProxy } from "./lazy-proxy.ts";
 import type * as parts from "./parts.ts";
 
 type Given<Part extends abstract new (...given: never) => object> = ConstructorParameters<Part>;
@@ -15,7 +15,7 @@ export class Admin {
     // biome-ignore lint/correctness/noConstructorReturn: each subject of the administration is a late part.
     return new Proxy(this, {
       get: (_, subject) =>
-        lazy(async () => {
+        lazyProxy(async () => {
           loading ??= load();
           return (await loading)[subject as keyof parts.Admin];
         }),
@@ -28,11 +28,11 @@ export class Producer {
     const closed = (): void => context.closed(stand as never);
     const load = () =>
       import("./producing.ts").then(({ createProducer }) => createProducer({ ...context, closed }, types, options));
-    const stand = lazy<parts.Producer<unknown, unknown>>(load, {
+    const stand = lazyProxy<parts.Producer<unknown, unknown>>(load, {
       values: { recordsWaiting: 0, lag: undefined },
       closed,
     });
-    // biome-ignore lint/correctness/noConstructorReturn: see lazy.ts
+    // biome-ignore lint/correctness/noConstructorReturn: see lazy-proxy.ts
     return stand;
   }
 }
@@ -45,8 +45,8 @@ export class ShareConsumer {
         createShareConsumer({ ...context, closed }, types, options),
       );
     const values = { assignment: [], recordsWaiting: 0, lag: undefined };
-    const stand = lazy<parts.ShareConsumer<unknown, unknown>>(load, { values, closed });
-    // biome-ignore lint/correctness/noConstructorReturn: see lazy.ts
+    const stand = lazyProxy<parts.ShareConsumer<unknown, unknown>>(load, { values, closed });
+    // biome-ignore lint/correctness/noConstructorReturn: see lazy-proxy.ts
     return stand;
   }
 }

@@ -1,5 +1,5 @@
 /** The producer with its transactions, as web pages load it. */
-import { checkMethods, warnTo } from "../check-calls.ts";
+import { checkMethods, setCallWarningLogger } from "../check-calls.ts";
 import { methodsOfProducer, methodsOfTransaction } from "../generated/calls.ts";
 import { Producer } from "../producer/producer.ts";
 import { Transaction } from "../producer/transactions/transaction.ts";
@@ -11,6 +11,6 @@ export function createProducer<Key, Value>(
   ...given: ConstructorParameters<typeof Producer<Key, Value>>
 ): Producer<Key, Value> {
   const producer = new Producer<Key, Value>(...given);
-  warnTo(given[0].logger, producer);
+  setCallWarningLogger(given[0].logger, producer);
   return producer;
 }

@@ -1,5 +1,5 @@
 /** The consumer of share groups, as web pages load it. */
-import { checkMethods, warnTo } from "../check-calls.ts";
+import { checkMethods, setCallWarningLogger } from "../check-calls.ts";
 import { methodsOfShareConsumer } from "../generated/calls.ts";
 import { ShareConsumer } from "../share-consumer/share-consumer.ts";
 
@@ -9,6 +9,6 @@ export function createShareConsumer<Key, Value>(
   ...given: ConstructorParameters<typeof ShareConsumer<Key, Value>>
 ): ShareConsumer<Key, Value> {
   const consumer = new ShareConsumer<Key, Value>(...given);
-  warnTo(given[0].logger, consumer);
+  setCallWarningLogger(given[0].logger, consumer);
   return consumer;
 }

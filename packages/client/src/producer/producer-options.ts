@@ -1,10 +1,10 @@
 /** The options of a producer. Unless stated otherwise, the defaults are those of Kafka's Java producer. */
 import type { Logger } from "@samsa/env";
 import {
+  anyOfRules,
   atLeast,
   callback,
   checkOptions,
-  either,
   flag,
   type OptionRules,
   oneOf,
@@ -104,7 +104,7 @@ export const producerRules: OptionRules<ProducerOptions<never, never>> = {
   requestBytesMax: wholeNumber(1),
   bufferBytes: wholeNumber(1, Number.MAX_SAFE_INTEGER),
   deliveryTimeoutMs: atLeast(1),
-  partitioner: either(`a function, or one of ${partitionerNames.join(", ")}`, callback, oneOf(...partitionerNames)),
+  partitioner: anyOfRules(`a function, or one of ${partitionerNames.join(", ")}`, callback, oneOf(...partitionerNames)),
   transactionalId: {
     admits: (id) => typeof id === "string" && id !== "" && id.length <= transactionalIdCharactersMax,
     says: `a string of 1 to ${transactionalIdCharactersMax} characters`,

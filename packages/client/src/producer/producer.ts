@@ -11,10 +11,10 @@ import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { headerCompletion } from "../values/type-headers.ts";
+import { typeHeaderAppender } from "../values/type-headers.ts";
 import { encodeValue, type ValueType } from "../values/value-type.ts";
-import { Deliveries, isRecordList } from "./deliveries.ts";
 import { Delivery } from "./delivery.ts";
+import { isRecordList, MultiRecordSendResult } from "./multi-record-send-result.ts";
 import { partitionerOf } from "./partitioners/partitioner.ts";
 import { Accumulator } from "./placing/accumulator.ts";
 import { checkedBytes, checkedHeaders, checkedTimestamp, checkTopic } from "./placing/encoded-record.ts";
@@ -82,7 +82,7 @@ export class Producer<Key, Value> {
     const { cluster, logger, number, requestTimeoutMs } = context;
     this.#context = context;
     this.#types = types;
-    this.#completeHeaders = headerCompletion<readonly HeaderToWrite[] | undefined>(types as never);
+    this.#completeHeaders = typeHeaderAppender<readonly HeaderToWrite[] | undefined>(types as never);
     this.#settings = producerSettings(options as ProducerOptions<never, never>, logger);
     const settings = this.#settings;
     const identity = new ProducerIdentity(cluster, settings);
@@ -141,15 +141,15 @@ export class Producer<Key, Value> {
    * Sends several records in order. The promise resolves with the positions of all of them. It rejects if one record
    * fails; the others are sent anyway.
    */
-  send(topic: string, records: readonly RecordToSend<Key, Value>[], options?: SendOptions): Deliveries;
+  send(topic: string, records: readonly RecordToSend<Key, Value>[], options?: SendOptions): MultiRecordSendResult;
   send(
     topic: string,
     records: RecordToSend<Key, Value> | readonly RecordToSend<Key, Value>[],
     options?: SendOptions,
-  ): Delivery | Deliveries {
+  ): Delivery | MultiRecordSendResult {
     const signal = options?.signal;
     if (!isRecordList(records)) return this.#sendOne(topic, records, signal);
-    return new Deliveries(records.map((record) => this.#sendOne(topic, record, signal)));
+    return new MultiRecordSendResult(records.map((record) => this.#sendOne(topic, record, signal)));
   }
 
   /**

@@ -4,7 +4,7 @@ import type { PartitionState } from "../consumer/reading/partition-state.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { createTopic, type ReplayedTopicSettings } from "./create-topic.ts";
-import type { EndOffsets, ReplayedRecord, ReplayPart, ReplaySource } from "./replayed-topic.ts";
+import type { EndOffsets, ReplayedBatch, ReplayedRecord, ReplaySource } from "./replayed-topic.ts";
 
 export interface KafkaReplayOptions extends ReplayedTopicSettings {
   /** Throws if a topic that exists already is unsuitable. */
@@ -85,7 +85,7 @@ async function* readFrom(
   topic: string,
   starts: ReadonlyMap<number, number>,
   signal: AbortSignal,
-): AsyncGenerator<ReplayPart, void, undefined> {
+): AsyncGenerator<ReplayedBatch, void, undefined> {
   if (signal.aborted) return;
   let arrival = Promise.withResolvers<void>();
   let failure: { readonly error: unknown } | undefined;
@@ -121,7 +121,7 @@ async function* readFrom(
   }
 }
 
-function partOf(state: PartitionState): ReplayPart {
+function partOf(state: PartitionState): ReplayedBatch {
   const { partition } = state;
   const records: ReplayedRecord[] = [];
   while (state.hasReady && records.length < partRecordsMax) {

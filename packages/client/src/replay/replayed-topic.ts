@@ -13,7 +13,7 @@ export interface ReplayedRecord {
   readonly value: string | null;
 }
 
-export interface ReplayPart {
+export interface ReplayedBatch {
   readonly partition: number;
   readonly records: readonly ReplayedRecord[];
   /** The position after this part. The last offsets may have no records, such as those of transaction markers. */
@@ -30,7 +30,7 @@ export interface ReplaySource {
   open(): Promise<EndOffsets>;
   ends(): Promise<EndOffsets>;
   /** Yields all records in order, and new ones until the signal is aborted. Throws if the topic has lost records. */
-  read(signal: AbortSignal): AsyncIterable<ReplayPart>;
+  read(signal: AbortSignal): AsyncIterable<ReplayedBatch>;
 }
 
 export interface ReplayedTopicOptions {
@@ -147,7 +147,7 @@ export class ReplayedTopic {
     }
   }
 
-  #replay({ partition, records, nextOffset }: ReplayPart): void {
+  #replay({ partition, records, nextOffset }: ReplayedBatch): void {
     for (const record of records) this.#options.replay(record);
     this.#positions.set(partition, Math.max(this.#positions.get(partition) ?? 0, nextOffset));
     const waiting = this.#waiting;

@@ -8,7 +8,7 @@
 import { messageOf } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { FetchedRecords } from "../consumer/fetched-records.ts";
-import { endOf, isCompleteBatch, lastOffsetOf } from "../consumer/reading/batches/batch-bounds.ts";
+import { batchEndPosition, isCompleteBatch, lastOffsetOf } from "../consumer/reading/batches/batch-bounds.ts";
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { type AcknowledgedRange, acknowledgeType, type OffsetRange } from "./acknowledgements.ts";
@@ -123,9 +123,9 @@ export class AcquiredRecords {
 /** Finds the first batch that reaches the offset. If its length is corrupted too, everything after it is lost. */
 function damagedBatch(records: Buffer, offset: number): { readonly end: number; readonly lastOffset: number } {
   try {
-    for (let at = 0; isCompleteBatch(records, at); at = endOf(records, at)) {
+    for (let at = 0; isCompleteBatch(records, at); at = batchEndPosition(records, at)) {
       const lastOffset = lastOffsetOf(records, at);
-      if (lastOffset >= offset) return { end: endOf(records, at), lastOffset };
+      if (lastOffset >= offset) return { end: batchEndPosition(records, at), lastOffset };
     }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;

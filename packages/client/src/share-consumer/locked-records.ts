@@ -20,7 +20,7 @@ export interface LockedRecordsOptions {
 }
 
 /** A record that was delivered to the application. */
-export class TakenRecord {
+export class RecordInProgress {
   readonly locked: LockedRecords;
   readonly raw: RawRecord;
   readonly deliveryCount: number;
@@ -48,7 +48,7 @@ export class LockedRecords {
   readonly partition: PartitionOfTopic;
   readonly #acquired: AcquiredRecords;
   readonly #acknowledge: (range: AcknowledgedRange) => void;
-  readonly #inHand = new Map<number, TakenRecord>();
+  readonly #inHand = new Map<number, RecordInProgress>();
   /** When the lock expires, by the monotonic clock. */
   lockedUntilMs: number;
   isRenewable = true;
@@ -75,16 +75,16 @@ export class LockedRecords {
   }
 
   /** Returns undefined at the end. Throws KafkaError once for each corrupted batch. */
-  take(nowMs: number): TakenRecord | undefined {
+  take(nowMs: number): RecordInProgress | undefined {
     const acquired = this.#acquired.take();
     if (acquired === undefined) return undefined;
-    const taken = new TakenRecord(this, acquired, nowMs);
+    const taken = new RecordInProgress(this, acquired, nowMs);
     this.#inHand.set(acquired.raw.offset, taken);
     return taken;
   }
 
   /** Returns the unacknowledged records that were delivered at that time or before. */
-  takenBefore(timeMs: number): TakenRecord[] {
+  takenBefore(timeMs: number): RecordInProgress[] {
     return [...this.#inHand.values()].filter(({ sinceMs }) => sinceMs <= timeMs);
   }
 

@@ -3,7 +3,7 @@
  * lock. But a record that takes too long is released.
  */
 import type { Clock, Timer } from "@samsa/env";
-import type { LockedRecords, TakenRecord } from "./locked-records.ts";
+import type { LockedRecords, RecordInProgress } from "./locked-records.ts";
 
 /** Locks are renewed when half of their duration has passed. */
 const renewedShare = 1 / 2;
@@ -17,7 +17,7 @@ export interface LocksOptions {
   /** Called when locks must be renewed. */
   readonly aged: () => void;
   /** Called with records whose processing takes too long. */
-  readonly overdue: (records: readonly TakenRecord[]) => void;
+  readonly overdue: (records: readonly RecordInProgress[]) => void;
 }
 
 export class Locks {

@@ -16,17 +16,17 @@ import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { checkCount } from "../consumer/consumer-option-rules.ts";
-import type { EpochMembership } from "../consumer/group/epochs/epoch-membership.ts";
+import type { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
 import type { PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
 import { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
 import { KeyOrderedRunner } from "../consumer/key-ordered-runner.ts";
 import { LoopContext } from "../consumer/loop-context.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
-import { preparedUnless, prepareRecord } from "../values/prepare-record.ts";
+import { prepareRecord, waitUntilPrepared } from "../values/prepare-record.ts";
 import type { ValueType } from "../values/value-type.ts";
 import { AcknowledgementFailures } from "./acknowledgement-failures.ts";
-import type { AcknowledgeAction, TakenRecord } from "./locked-records.ts";
+import type { AcknowledgeAction, RecordInProgress } from "./locked-records.ts";
 import type { ShareConsumerOptions, ShareConsumerSettings } from "./share-consumer-options.ts";
 import { ShareFetcher } from "./share-fetcher.ts";
 import { shareMembership } from "./share-membership.ts";
@@ -48,11 +48,11 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   readonly #context: ShareConsumerContext;
   readonly #types: { readonly key: ValueType<Key>; readonly value: ValueType<Value> };
   readonly #topics: SubscribedTopics;
-  readonly #membership: EpochMembership<PartitionOfTopic>;
+  readonly #membership: HeartbeatMembership<PartitionOfTopic>;
   readonly #fetcher: ShareFetcher;
-  readonly #loops = new LoopContext<TakenRecord>();
+  readonly #loops = new LoopContext<RecordInProgress>();
   /** The records that a loop or a handler works on now. */
-  readonly #inWork = new Set<TakenRecord>();
+  readonly #inWork = new Set<RecordInProgress>();
   #isMember = false;
   #isStarted = false;
   #failure: { readonly error: unknown } | undefined;
@@ -94,7 +94,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
 
   async *#records(): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
     await this.#start();
-    let taken: TakenRecord | undefined;
+    let taken: RecordInProgress | undefined;
     try {
       for (taken = await this.#next(); taken !== undefined; taken = await this.#next()) {
         const prepared = this.#prepared(taken);
@@ -135,7 +135,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   }
 
   /** Never rejects. */
-  async #handle(taken: TakenRecord, handler: (record: ShareRecord<Key, Value>) => unknown): Promise<void> {
+  async #handle(taken: RecordInProgress, handler: (record: ShareRecord<Key, Value>) => unknown): Promise<void> {
     const { cluster, settings } = this.#context;
     try {
       const prepared = this.#prepared(taken);
@@ -239,7 +239,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   }
 
   /** Returns undefined after `close`. */
-  async #next(): Promise<TakenRecord | undefined> {
+  async #next(): Promise<RecordInProgress | undefined> {
     for (;;) {
       if (this.#closing !== undefined) return undefined;
       const failure = this.#failure;
@@ -252,7 +252,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     }
   }
 
-  #take(): TakenRecord | undefined {
+  #take(): RecordInProgress | undefined {
     for (;;) {
       try {
         return this.#fetcher.take();
@@ -269,11 +269,11 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
    * Returns undefined if the record can be deserialized at once. Resolves with false if the consumer is closed before
    * the types have what they need; the record is then released.
    */
-  #prepared(taken: TakenRecord): Promise<boolean> | undefined {
+  #prepared(taken: RecordInProgress): Promise<boolean> | undefined {
     const preparing = prepareRecord(this.#types as never, taken.raw);
     if (preparing === undefined) return undefined;
     let isPrepared = false;
-    return preparedUnless(this.#ending.signal, preparing)
+    return waitUntilPrepared(this.#ending.signal, preparing)
       .then((result) => {
         isPrepared = result;
         return result;
@@ -287,7 +287,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
    * Returns undefined if the record cannot be deserialized. It is released, because another member may have the right
    * type for it.
    */
-  #decoded(taken: TakenRecord): ShareRecord<Key, Value> | undefined {
+  #decoded(taken: RecordInProgress): ShareRecord<Key, Value> | undefined {
     this.#context.cluster.activity.recordsReceived++;
     try {
       return shareRecordOf(taken, this.#types);
@@ -299,19 +299,19 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   }
 
   /** Called when the loop or the handler has finished with the record. */
-  #finish(taken: TakenRecord, verdict: AcknowledgeAction): void {
+  #finish(taken: RecordInProgress, verdict: AcknowledgeAction): void {
     this.#inWork.delete(taken);
     if (this.#context.settings.autoAccept) taken.settle(verdict);
     if (this.#closing !== undefined) this.#wake();
   }
 
   /** `close` must not wait for records whose handler awaits `close`. */
-  #letGo(records: readonly TakenRecord[]): void {
+  #letGo(records: readonly RecordInProgress[]): void {
     for (const taken of records) if (this.#inWork.has(taken)) this.#finish(taken, "release");
   }
 
   /** If all current records take too long, the prefetched ones are released too. */
-  #releaseSlow(records: readonly TakenRecord[]): void {
+  #releaseSlow(records: readonly RecordInProgress[]): void {
     const { handlerTimeoutMs } = this.#context.settings;
     const isStuck = this.#inWork.size > 0 && [...this.#inWork].every((taken) => records.includes(taken));
     for (const taken of records) {
@@ -321,7 +321,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     if (isStuck) this.#fetcher.release();
   }
 
-  #warn(what: string, { locked, raw, deliveryCount }: TakenRecord, error?: unknown): void {
+  #warn(what: string, { locked, raw, deliveryCount }: RecordInProgress, error?: unknown): void {
     const place = { partition: partitionName(locked.partition), offset: raw.offset, deliveryCount };
     this.#context.logger.warn(what, error === undefined ? place : { ...place, error });
   }

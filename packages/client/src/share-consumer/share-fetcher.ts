@@ -6,10 +6,14 @@ import type { Logger } from "@samsa/env";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
-import { currentLeader, type RefusedPartition, RefusedPartitions } from "../consumer/reading/refused-partitions.ts";
+import {
+  currentLeader,
+  type PartitionInBackoff,
+  PartitionsInBackoff,
+} from "../consumer/reading/partitions-in-backoff.ts";
 import { isRetriablePartitionError } from "../offsets/retriable-errors.ts";
 import { partitionName } from "../offsets/topic-partition.ts";
-import type { LockedRecords, TakenRecord } from "./locked-records.ts";
+import type { LockedRecords, RecordInProgress } from "./locked-records.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
 import { ShareLeader, type ShareLeaderOptions } from "./share-leader.ts";
 
@@ -24,13 +28,13 @@ export interface ShareFetcherOptions
   readonly failed: (error: unknown) => void;
 }
 
-interface ReadPartition extends PartitionOfTopic, RefusedPartition {
+interface ReadPartition extends PartitionOfTopic, PartitionInBackoff {
   hasFailed: boolean;
 }
 
 export class ShareFetcher {
   readonly #options: ShareFetcherOptions;
-  readonly #refused: RefusedPartitions;
+  readonly #refused: PartitionsInBackoff;
   readonly #partitions = new Map<string, ReadPartition>();
   readonly #leaders = new Map<number, ShareLeader>();
   readonly #ready: LockedRecords[] = [];
@@ -41,7 +45,7 @@ export class ShareFetcher {
 
   constructor(options: ShareFetcherOptions) {
     this.#options = options;
-    this.#refused = new RefusedPartitions({ ...options, freed: () => this.#wake() });
+    this.#refused = new PartitionsInBackoff({ ...options, freed: () => this.#wake() });
   }
 
   add(partitions: readonly PartitionOfTopic[]): void {
@@ -67,7 +71,7 @@ export class ShareFetcher {
   }
 
   /** Returns the next prefetched record. If there is none, it starts to fetch until some have arrived. */
-  take(): TakenRecord | undefined {
+  take(): RecordInProgress | undefined {
     this.#isResting = false;
     const nowMs = this.#options.cluster.world.clock.monotonicMs();
     for (let [first] = this.#ready; first !== undefined; [first] = this.#ready) {

@@ -12,20 +12,20 @@ import { Deadline } from "../cluster/deadline.ts";
 import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { type AcknowledgedRange, acknowledgeType } from "./acknowledgements.ts";
-import { LockedRecords, type TakenRecord } from "./locked-records.ts";
+import { LockedRecords, type RecordInProgress } from "./locked-records.ts";
 import { Locks } from "./locks.ts";
 import { PendingAcknowledgements } from "./pending-acknowledgements.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
 import {
-  acknowledgeShared,
   errorOf,
-  fetchShared,
-  missing,
-  movedCodes,
+  lockLostErrorCodes,
+  missingPartitionResult,
   type ShareFetchResult,
   type ShareRequestContext,
   type ShareResult,
-  sessionCodes,
+  sendShareAcknowledge,
+  sendShareFetch,
+  shareSessionErrorCodes,
 } from "./share-requests.ts";
 import { type PartitionAcknowledgements, ShareSession } from "./share-session.ts";
 
@@ -53,7 +53,7 @@ export interface ShareLeaderOptions {
   /** Called when acknowledgements were rejected or lost. */
   readonly acknowledgementFailed: (acknowledged: PartitionAcknowledgements, error: unknown) => void;
   /** Called with records whose processing takes too long. */
-  readonly overdue: (records: readonly TakenRecord[]) => void;
+  readonly overdue: (records: readonly RecordInProgress[]) => void;
 }
 
 /** `close` waits for a fetch that is answered so soon. */
@@ -113,7 +113,7 @@ export class ShareLeader {
     while (this.#isBusy && !deadline.isOver) await deadline.wait(this.#nextResponse());
     if (!this.#isBusy && this.#session.isOpen) {
       const acknowledged = this.#takePending();
-      const send = () => acknowledgeShared(this.#context({ deadline }), this.#session.close(acknowledged));
+      const send = () => sendShareAcknowledge(this.#context({ deadline }), this.#session.close(acknowledged));
       await this.#send(acknowledged, send, { isLast: true });
     }
     this.#locks.drop();
@@ -146,7 +146,7 @@ export class ShareLeader {
     if (!this.#pending.isEmpty && !isCarried && (this.#isDue || requested.length > 0)) {
       const acknowledged = this.#takePending();
       return this.#send(acknowledged, () =>
-        acknowledgeShared(this.#context(), this.#session.acknowledge(acknowledged)),
+        sendShareAcknowledge(this.#context(), this.#session.acknowledge(acknowledged)),
       );
     }
     const aging = this.#locks.aging();
@@ -178,7 +178,7 @@ export class ShareLeader {
     const waitMs = this.#waitMsOf(acknowledged);
     return this.#send(acknowledged, async () => {
       try {
-        const response = await fetchShared(
+        const response = await sendShareFetch(
           this.#context({ waitMs }),
           this.#session.fetch(requested, acknowledged),
           waitMs,
@@ -188,7 +188,7 @@ export class ShareLeader {
         return response;
       } catch (error) {
         // If the session was lost, a new one is opened immediately.
-        const isOver = KafkaError.is(error) && sessionCodes.has(error.code) && this.#session.isOpen;
+        const isOver = KafkaError.is(error) && shareSessionErrorCodes.has(error.code) && this.#session.isOpen;
         if (!isOver) for (const partition of requested) refused(partition, error);
         throw error;
       } finally {
@@ -214,7 +214,8 @@ export class ShareLeader {
     const { errorCode: code, errorMessage, records, acquiredRecords } = data;
     if (code !== 0) {
       const error = KafkaError.ofCode(code, `reading ${partition.topic}-${partition.partition}`, errorMessage);
-      if (movedCodes.has(error.code)) this.#locks.drop((locked) => keyOf(locked.partition) === keyOf(partition));
+      if (lockLostErrorCodes.has(error.code))
+        this.#locks.drop((locked) => keyOf(locked.partition) === keyOf(partition));
       this.#options.refused(partition, error);
     } else if (acquiredRecords.length > 0) {
       const locked = new LockedRecords({
@@ -263,7 +264,7 @@ export class ShareLeader {
       const error = errorOf(response, each.partition);
       if (error === undefined) return false;
       // The broker keeps the records locked while it cannot store their acknowledgements.
-      const mayCount = error.retriable && !movedCodes.has(error.code) && !isLast;
+      const mayCount = error.retriable && !lockLostErrorCodes.has(error.code) && !isLast;
       if (!mayCount) this.#options.acknowledgementFailed(each, error);
       return mayCount;
     });
@@ -276,10 +277,10 @@ export class ShareLeader {
     for (const { partition, ranges } of aging)
       for (const range of ranges) renewals.add(partition, { ...range, type: acknowledgeType.renew });
     const request = this.#session.acknowledge(renewals.take());
-    const response = await this.#request([], () => acknowledgeShared(this.#context(), request, { isRenewal: true }));
+    const response = await this.#request([], () => sendShareAcknowledge(this.#context(), request, { isRenewal: true }));
     let mayCount = false;
     for (const locked of aging) {
-      const error = response === undefined ? missing : errorOf(response, locked.partition);
+      const error = response === undefined ? missingPartitionResult : errorOf(response, locked.partition);
       if (error === undefined) this.#locks.renewed(locked);
       else if (error.retriable) mayCount = true;
       else locked.isRenewable = false;

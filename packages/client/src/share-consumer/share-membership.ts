@@ -4,7 +4,7 @@ import { errorCode } from "@samsa/protocol";
 import { shareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group-heartbeat-request";
 import { shareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
 import type { Cluster } from "../cluster/cluster.ts";
-import { EpochMembership } from "../consumer/group/epochs/epoch-membership.ts";
+import { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
 import { keyOf, type PartitionOfTopic, partitionsOf } from "../consumer/group/epochs/partitions-by-id.ts";
 import type { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -24,13 +24,13 @@ export interface ShareMembershipOptions {
   readonly topics: SubscribedTopics;
 }
 
-export function shareMembership(options: ShareMembershipOptions): EpochMembership<PartitionOfTopic> {
+export function shareMembership(options: ShareMembershipOptions): HeartbeatMembership<PartitionOfTopic> {
   const { cluster, logger, settings, topics } = options;
   const { group: groupId, rack } = settings;
   /** The subscription in the last heartbeat that had one. */
   let subscribed = "";
   let intervalMs = firstIntervalMs;
-  return new EpochMembership<PartitionOfTopic>({
+  return new HeartbeatMembership<PartitionOfTopic>({
     cluster,
     logger,
     groupId,

@@ -1,16 +1,16 @@
 /** A record of a share group, as the application receives it. */
 import { type ReceivedFields, ReceivedRecord } from "../consumer/received-record.ts";
-import { originOf } from "../values/prepare-record.ts";
+import { recordOriginOf } from "../values/prepare-record.ts";
 import { decodeValue, type ValueType } from "../values/value-type.ts";
-import type { TakenRecord } from "./locked-records.ts";
+import type { RecordInProgress } from "./locked-records.ts";
 
 export class ShareRecord<Key, Value> extends ReceivedRecord<Key, Value> {
   /** How often the group has delivered this record, including this time. */
   readonly deliveryCount: number;
-  readonly #taken: TakenRecord;
+  readonly #taken: RecordInProgress;
 
   /** @internal */
-  constructor(fields: ReceivedFields<Key, Value>, taken: TakenRecord) {
+  constructor(fields: ReceivedFields<Key, Value>, taken: RecordInProgress) {
     super(fields, taken.raw.headers);
     this.deliveryCount = taken.deliveryCount;
     this.#taken = taken;
@@ -34,13 +34,13 @@ export class ShareRecord<Key, Value> extends ReceivedRecord<Key, Value> {
 
 /** Throws KafkaError BAD_VALUE if the key or the value cannot be deserialized. */
 export function shareRecordOf<Key, Value>(
-  taken: TakenRecord,
+  taken: RecordInProgress,
   types: { readonly key: ValueType<Key>; readonly value: ValueType<Value> },
 ): ShareRecord<Key, Value> {
   const { topic, partition } = taken.locked.partition;
   const { offset, timestamp, leaderEpoch, key: keyBytes, value: valueBytes, headers } = taken.raw;
-  const keyOrigin = originOf(types.key as never, "key", headers);
-  const valueOrigin = originOf(types.value as never, "value", headers);
+  const keyOrigin = recordOriginOf(types.key as never, "key", headers);
+  const valueOrigin = recordOriginOf(types.value as never, "value", headers);
   const where = `of the record at offset ${offset} of ${topic}-${partition}`;
   const key = keyBytes === null ? (null as Key) : decodeValue(types.key, keyBytes, () => `the key ${where}`, keyOrigin);
   const value = decodeValue(types.value, valueBytes, () => `the value ${where}`, valueOrigin);

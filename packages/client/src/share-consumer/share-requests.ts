@@ -11,10 +11,10 @@ import { loadCodecs } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
+import { importClientModule } from "../import-client-module.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { loadPart } from "../load-part.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
-import type { SessionFetch, SessionRequest } from "./share-session.ts";
+import type { SessionRequest, ShareSessionFetchRequest } from "./share-session.ts";
 
 const acknowledgeApi = { request: shareAcknowledgeRequest, response: shareAcknowledgeResponse };
 const fetchApi = { request: shareFetchRequest, response: shareFetchResponse };
@@ -25,7 +25,7 @@ const acquireModes = { batch_optimized: 0, record_limit: 1 } as const;
 const responseMsMax = 30_000;
 
 /** After these errors the records are no longer locked for this member, so the acknowledgements are not retried. */
-export const movedCodes: ReadonlySet<string> = new Set([
+export const lockLostErrorCodes: ReadonlySet<string> = new Set([
   "NOT_LEADER_OR_FOLLOWER",
   "FENCED_LEADER_EPOCH",
   "UNKNOWN_TOPIC_OR_PARTITION",
@@ -33,9 +33,12 @@ export const movedCodes: ReadonlySet<string> = new Set([
 ]);
 
 /** The broker no longer has the session, or expects another epoch. */
-export const sessionCodes: ReadonlySet<string> = new Set(["SHARE_SESSION_NOT_FOUND", "INVALID_SHARE_SESSION_EPOCH"]);
+export const shareSessionErrorCodes: ReadonlySet<string> = new Set([
+  "SHARE_SESSION_NOT_FOUND",
+  "INVALID_SHARE_SESSION_EPOCH",
+]);
 /** The acknowledgements of a partition that is missing in the response have failed. Java's consumer does the same. */
-export const missing: KafkaError = new KafkaError(
+export const missingPartitionResult: KafkaError = new KafkaError(
   "INVALID_RECORD_STATE",
   "the broker's response does not contain the partition",
 );
@@ -65,9 +68,9 @@ export interface ShareFetchResult extends ShareResult {
 }
 
 /** Rejects with a KafkaError if the session or the whole request is rejected. */
-export async function fetchShared(
+export async function sendShareFetch(
   context: ShareRequestContext,
-  session: SessionFetch,
+  session: ShareSessionFetchRequest,
   waitMsMax: number,
 ): Promise<ShareFetchResult> {
   const { cluster, settings, broker, memberId, deadline } = context;
@@ -90,7 +93,7 @@ export async function fetchShared(
     { deadline, purpose: `fetches of consumer ${settings.number}`, requestTimeoutMs: waitMsMax + responseMsMax },
   );
   checkWhole(response, "ShareFetch");
-  await loadPart(async () => loadCodecs(response));
+  await importClientModule(async () => loadCodecs(response));
   const partitions = new Map(
     response.responses.flatMap(({ topicId, partitions: ofTopic }) =>
       ofTopic.map((data) => [keyOf({ topicId, partition: data.partitionIndex }), data] as const),
@@ -105,8 +108,8 @@ export async function fetchShared(
   return { partitions, errors, lockMs: response.acquisitionLockTimeoutMs };
 }
 
-/** Rejects like `fetchShared`. A renewal needs Kafka 4.2. */
-export async function acknowledgeShared(
+/** Rejects like `sendShareFetch`. A renewal needs Kafka 4.2. */
+export async function sendShareAcknowledge(
   { cluster, settings, broker, memberId, deadline }: ShareRequestContext,
   session: SessionRequest,
   { isRenewal = false }: { readonly isRenewal?: boolean } = {},
@@ -146,5 +149,5 @@ function checkWhole(
 /** Returns undefined if the acknowledgements of the partition were accepted. */
 export function errorOf({ errors }: ShareResult, partition: PartitionOfTopic): KafkaError | undefined {
   const key = keyOf(partition);
-  return errors.has(key) ? errors.get(key) : missing;
+  return errors.has(key) ? errors.get(key) : missingPartitionResult;
 }

@@ -38,7 +38,7 @@ export interface SessionRequest {
   readonly topics: TopicWith<NamedPartition>[];
 }
 
-export interface SessionFetch extends SessionRequest {
+export interface ShareSessionFetchRequest extends SessionRequest {
   readonly forgottenTopicsData: TopicWith<number>[];
 }
 
@@ -51,7 +51,10 @@ export class ShareSession {
   }
 
   /** The broker remembers the partitions, so the request lists only added and removed ones. */
-  fetch(requested: readonly PartitionOfTopic[], acknowledged: readonly PartitionAcknowledgements[]): SessionFetch {
+  fetch(
+    requested: readonly PartitionOfTopic[],
+    acknowledged: readonly PartitionAcknowledgements[],
+  ): ShareSessionFetchRequest {
     const before = this.#partitions;
     const now = new Map(requested.map((partition) => [keyOf(partition), partition]));
     this.#partitions = now;

@@ -24,13 +24,14 @@ interface RecordToPrepare {
 
 /** Returns undefined if the record can be deserialized now, which is nearly always so. */
 export function prepareRecord(types: Types, { key, value, headers }: RecordToPrepare): Promise<unknown> | undefined {
-  const ofKey = key === null ? undefined : types.key.prepare?.(key, originOf(types.key, "key", headers));
-  const ofValue = value === null ? undefined : types.value.prepare?.(value, originOf(types.value, "value", headers));
+  const ofKey = key === null ? undefined : types.key.prepare?.(key, recordOriginOf(types.key, "key", headers));
+  const ofValue =
+    value === null ? undefined : types.value.prepare?.(value, recordOriginOf(types.value, "value", headers));
   return ofKey === undefined || ofValue === undefined ? (ofKey ?? ofValue) : Promise.all([ofKey, ofValue]);
 }
 
 /** Undefined for records without headers and for types that do not look at them, so that most records need none. */
-export function originOf(
+export function recordOriginOf(
   type: Preparing,
   part: "key" | "value",
   headers: Headers | undefined,
@@ -43,7 +44,7 @@ export function originOf(
 }
 
 /** Resolves with false if the signal aborts first. */
-export function preparedUnless(signal: AbortSignal, preparing: Promise<unknown>): Promise<boolean> {
+export function waitUntilPrepared(signal: AbortSignal, preparing: Promise<unknown>): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => resolve(false);
     signal.addEventListener("abort", giveUp, { once: true });

@@ -13,7 +13,7 @@ const namesOfRefusals: ReadonlySet<string> = new Set([
   "SqlError",
   "LogDirectoryError",
   "FileSystemError",
-  "NodeRefusedError",
+  "NodeStartError",
   "QuorumRefusedError",
   "UnsupportedFeatureLevelError",
   "MetadataFileError",

@@ -53,7 +53,7 @@ export function requiredArgument(value: string | undefined, what: string): strin
 }
 
 /** Throws `StartError` if several groups are named. */
-export function singleGroup([group, another]: readonly string[], what: string): string {
+export function requireSingleGroup([group, another]: readonly string[], what: string): string {
   if (group === undefined || another !== undefined) throw new StartError(`${what} supports only one group at a time.`);
   return group;
 }

@@ -4,7 +4,7 @@ import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import { parseJaasConfig, type TokenSource, tokenSource } from "@samsa/metadata/configuration";
 import { StartError } from "../calling/start-error.ts";
 import { saslOptionsOf } from "../logins/oauth-token.ts";
-import { javaProperty } from "../properties/java-options.ts";
+import { javaSystemProperty } from "../properties/java-options.ts";
 import { resolveConfigProviders } from "../properties/provided-values.ts";
 import { readProperties } from "../properties/read-properties.ts";
 
@@ -32,7 +32,7 @@ async function optionsIn(properties: Properties, file: string): Promise<Partial<
 }
 
 /** Returns the options without the login, for clients whose users log in themselves. */
-export async function encryptionOf(file: string): Promise<Pick<KafkaOptions, "tls">> {
+export async function optionsWithoutLogin(file: string): Promise<Pick<KafkaOptions, "tls">> {
   const properties = readProperties(file);
   const isEncrypted = properties.get("security.protocol")?.toUpperCase().endsWith("SSL") === true;
   return isEncrypted ? { tls: await tlsOf(properties) } : {};
@@ -66,7 +66,7 @@ function saslOf(properties: Properties): Sasl {
 /** The URLs that may be used for tokens are configured in KAFKA_OPTS, as for Kafka's own commands, or in the file. */
 function tokenSourceOf(properties: Properties): TokenSource {
   const options = loginOptions(properties.get("sasl.jaas.config") ?? "");
-  const textOf = (key: string) => properties.get(key) ?? javaProperty(process.env.KAFKA_OPTS ?? "", key);
+  const textOf = (key: string) => properties.get(key) ?? javaSystemProperty(process.env.KAFKA_OPTS ?? "", key);
   try {
     return tokenSource(properties.get("sasl.login.callback.handler.class"), options, textOf);
   } catch (error) {

@@ -1,2 +1,2 @@
-export { clientOptionsOf, encryptionOf } from "./client-properties.ts";
+export { clientOptionsOf, optionsWithoutLogin } from "./client-properties.ts";
 export { addClusterOptions, type ClusterOptions, parseWholeNumber, withKafka } from "./connection.ts";

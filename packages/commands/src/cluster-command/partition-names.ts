@@ -22,11 +22,11 @@ export async function partitionsOf(admin: Pick<Admin, "topics">, texts: readonly
 
 /** Parses `0,2`. Throws `StartError`. */
 export function partitionNumbers(text: string): number[] {
-  return numbersOf(text) ?? refuse(`"${text}" is not a list of partitions: expected numbers such as 0,2`);
+  return parseNumberList(text) ?? refuse(`"${text}" is not a list of partitions: expected numbers such as 0,2`);
 }
 
 /** Parses `1,2`, also with spaces after the commas. Returns undefined for anything else. */
-export function numbersOf(text: string): number[] | undefined {
+export function parseNumberList(text: string): number[] | undefined {
   return /^\s*\d+\s*(,\s*\d+\s*)*$/.test(text) ? text.split(",").map(Number) : undefined;
 }
 

@@ -37,11 +37,11 @@ function noTopic(name: string, topics: readonly Named[]): string {
 function matching<Topic extends Named>(topics: readonly Topic[], text: string): Topic[] {
   const exact = topics.filter(({ name }) => name === text);
   if (exact.length > 0) return exact;
-  const pattern = wholeNamePattern(text);
+  const pattern = anchoredPattern(text);
   return topics.filter(({ name }) => pattern.test(name));
 }
 
-export function wholeNamePattern(text: string): RegExp {
+export function anchoredPattern(text: string): RegExp {
   try {
     return new RegExp(`^(?:${text})$`);
   } catch {

@@ -15,7 +15,7 @@ export interface QuotaEntityOptions {
   readonly ipDefaults?: true;
 }
 
-export interface Entities {
+export interface ConfigEntities {
   readonly types: readonly string[];
   /** An empty string stands for `--entity-default`. */
   readonly names: readonly string[];
@@ -25,7 +25,7 @@ export interface Entities {
  * Returns the values of repeated options: the first name belongs to the first type, whatever is between them. The lists
  * are filled when commander parses the arguments.
  */
-export function entitiesInOrder(command: Command): Entities {
+export function parseEntityOptions(command: Command): ConfigEntities {
   const types: string[] = [];
   const names: string[] = [];
   command.on("option:entity-type", (type: string) => void types.push(type));
@@ -37,7 +37,7 @@ export function entitiesInOrder(command: Command): Entities {
 /** `quotaEntities` is empty if the command applies to another kind of resource. `rest`: the remaining arguments. */
 export function quotaEntityOf(
   options: QuotaEntityOptions,
-  { types, names }: Entities,
+  { types, names }: ConfigEntities,
   words: readonly string[],
 ): { readonly quotaEntities: readonly QuotaEntity[]; readonly rest: readonly string[] } {
   const short: readonly QuotaEntity[] = [

@@ -11,7 +11,7 @@ import { readProperties } from "../properties/read-properties.ts";
 import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { entitiesInOrder, type QuotaEntityOptions, quotaEntityOf } from "./configs-entities.ts";
+import { parseEntityOptions, type QuotaEntityOptions, quotaEntityOf } from "./configs-entities.ts";
 import { alterQuotaEntity, describeQuotaEntity } from "./configs-users.ts";
 
 type Resource = Parameters<Admin["configs"]["describe"]>[0][number];
@@ -62,7 +62,7 @@ export function define(command: Command, terminal: Terminal): void {
       resolveFromCallerDirectory(path),
     )
     .option("--delete-config <list>", "alter: comma-separated keys to reset to their defaults");
-  const entities = entitiesInOrder(command);
+  const entities = parseEntityOptions(command);
   addClusterOptions(command);
   addOutputOptions(command);
   command.action(async (words: readonly string[], options: ConfigsOptions) => {

@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
 import { type OutputOptions, print } from "../terminal/output.ts";
-import { shownAddress } from "../terminal/readable.ts";
+import { formatAddress } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface QuorumChangeOptions extends OutputOptions {
@@ -14,13 +14,13 @@ export interface QuorumChangeOptions extends OutputOptions {
 
 type Voter = Parameters<Admin["cluster"]["addVoter"]>[0];
 /** Reads the controller's data from its configuration file, on the machine where it runs. */
-export type VoterReader = (file: string) => Promise<Voter>;
+export type VoterConfigReader = (file: string) => Promise<Voter>;
 
 /** `file`: the configuration of the new voter, which must be running already. */
 export async function addController(
   terminal: Terminal,
   admin: Admin,
-  { file, voterOf }: { readonly file: string | undefined; readonly voterOf: VoterReader },
+  { file, voterOf }: { readonly file: string | undefined; readonly voterOf: VoterConfigReader },
   options: QuorumChangeOptions,
 ): Promise<void> {
   const path = file ?? options.commandConfig;
@@ -30,7 +30,7 @@ export async function addController(
     );
   const voter = await voterOf(path);
   if (options.dryRun !== true) await admin.cluster.addVoter(voter);
-  const endpoints = voter.endpoints.map((endpoint) => `${endpoint.name}://${shownAddress(endpoint)}`).join(", ");
+  const endpoints = voter.endpoints.map((endpoint) => `${endpoint.name}://${formatAddress(endpoint)}`).join(", ");
   const begin = options.dryRun === true ? "DRY RUN of adding" : "Added";
   print(
     terminal,

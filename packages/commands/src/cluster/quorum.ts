@@ -18,9 +18,9 @@ import { print } from "../terminal/output.ts";
 import { readableDuration, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { addController, type QuorumChangeOptions, removeController, type VoterReader } from "./quorum-change.ts";
+import { addController, type QuorumChangeOptions, removeController, type VoterConfigReader } from "./quorum-change.ts";
 
-export type { VoterReader } from "./quorum-change.ts";
+export type { VoterConfigReader } from "./quorum-change.ts";
 
 interface QuorumOptions extends ClusterOptions, QuorumChangeOptions {
   readonly status?: true;
@@ -32,7 +32,7 @@ type Quorum = Awaited<ReturnType<Admin["cluster"]["quorum"]>>;
 
 const actions = ["describe", "add-controller", "remove-controller"] as const;
 
-export function define(command: Command, terminal: Terminal, voterOf: VoterReader): void {
+export function define(command: Command, terminal: Terminal, voterOf: VoterConfigReader): void {
   addActions(command, actions, { asFlags: false });
   command
     .option("--status", "describe: the leader and the voters (default)")

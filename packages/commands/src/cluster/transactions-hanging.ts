@@ -5,7 +5,13 @@
 import type { Admin, TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
-import { type MissingResult, type OutputOptions, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
+import {
+  type OutputOptions,
+  type PartialResultError,
+  print,
+  printErrors,
+  successfulOutcomes,
+} from "../terminal/output.ts";
 import { readableDuration, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -32,7 +38,7 @@ export async function findHangingTransactions(
       .filter(({ transactionStartOffset, lastTimestamp }) => transactionStartOffset >= 0 && lastTimestamp <= latestMs)
       .map((producer) => ({ topic, partition, ...producer })),
   );
-  const missing: MissingResult[] = [];
+  const missing: PartialResultError[] = [];
   const hanging = await admin.transactions.hanging(open, { onMissing: (error) => void missing.push({ error }) });
   printErrors(terminal, missing);
   if (missing.length > 0)

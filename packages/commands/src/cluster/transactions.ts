@@ -11,7 +11,7 @@ import {
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { transactionRows } from "../kafka-output/cluster.ts";
-import { type MissingResult, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
+import { type PartialResultError, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { readableDuration, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -86,7 +86,7 @@ export function define(command: Command, terminal: Terminal): void {
 
 async function list(terminal: Terminal, admin: Admin, options: TransactionsOptions): Promise<void> {
   const { durationFilter: durationMs, transactionalIdPattern } = options;
-  const missing: MissingResult[] = [];
+  const missing: PartialResultError[] = [];
   const listed = await admin.transactions.list({
     onMissing: (error) => void missing.push({ error }),
     ...(durationMs === undefined ? {} : { durationMs }),

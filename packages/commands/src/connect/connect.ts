@@ -19,7 +19,7 @@ import {
   type PluginSetting,
   pluginPath,
 } from "./connect-service.ts";
-import { stateOf } from "./connector-state.ts";
+import { worstConnectorState } from "./connector-state.ts";
 import { connectorTable } from "./connector-table.ts";
 
 interface ConnectOptions extends ServerOptions {
@@ -58,7 +58,7 @@ export function define(command: Command, terminal: Terminal): void {
       await service.request("PUT", `${pathOf(name)}/config`, { ...given, "connector.class": connector });
       const status = await startedStatus(service, name);
       print(terminal, options, status, () => connectorTable([{ status }], Date.now()));
-      if (stateOf({ status }) === "FAILED") process.exitCode = 1;
+      if (worstConnectorState({ status }) === "FAILED") process.exitCode = 1;
     });
   const change = (word: string, description: string, method: string, path: string, message: string) =>
     addServiceOptions(command.command(word))
@@ -152,7 +152,7 @@ async function startedStatus(service: ConnectService, name: string): Promise<Con
   for (;;) {
     const status = await service.request<ConnectorStatus>("GET", `${pathOf(name)}/status`);
     const isSettled = status.tasks.length > 0 || ["FAILED", "STOPPED", "PAUSED"].includes(status.connector.state);
-    if ((isSettled && stateOf({ status }) !== "UNASSIGNED") || Date.now() > endMs) return status;
+    if ((isSettled && worstConnectorState({ status }) !== "UNASSIGNED") || Date.now() > endMs) return status;
     await sleep(pollIntervalMs);
   }
 }

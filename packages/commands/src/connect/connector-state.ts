@@ -2,13 +2,13 @@
 import type { ListedConnector } from "./connect-service.ts";
 
 /** The state of the connector, unless one of its tasks is worse off. */
-export function stateOf({ status: { connector, tasks } }: ListedConnector): string {
+export function worstConnectorState({ status: { connector, tasks } }: ListedConnector): string {
   const worst = ["FAILED", "RESTARTING", "UNASSIGNED"].find((state) => tasks.some((task) => task.state === state));
   return connector.state === "RUNNING" ? (worst ?? connector.state) : connector.state;
 }
 
 /** How long the oldest record waits that is not written yet. Returns undefined if the worker does not know. */
-export function waitingMsOf({ progress }: ListedConnector, nowMs: number): number | undefined {
+export function oldestUnwrittenRecordAgeMs({ progress }: ListedConnector, nowMs: number): number | undefined {
   if (progress === undefined) return undefined;
   const { behind_ms: waitingMs, behind_records: records, behind_bytes: bytes, newest_change_ms: newestMs } = progress;
   if (waitingMs !== null) return waitingMs;

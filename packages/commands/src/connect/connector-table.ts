@@ -2,13 +2,13 @@
 import { readableDuration, readableSize } from "../terminal/readable.ts";
 import { type Columns, table } from "../terminal/table.ts";
 import type { ListedConnector } from "./connect-service.ts";
-import { failureReasonsOf, stateOf, waitingMsOf, workersOf } from "./connector-state.ts";
+import { failureReasonsOf, oldestUnwrittenRecordAgeMs, workersOf, worstConnectorState } from "./connector-state.ts";
 
 export function connectorTable(connectors: readonly ListedConnector[], nowMs: number): string {
   const states: Columns<ListedConnector> = {
     NAME: ({ status }) => status.name,
     TYPE: ({ status }) => status.type,
-    STATE: stateOf,
+    STATE: worstConnectorState,
     TASKS: ({ status }) => status.tasks.length,
   };
   // Kafka's workers do not report it.
@@ -35,7 +35,7 @@ function progressColumns(nowMs: number): Columns<ListedConnector> {
       return progress.behind_bytes === null ? "unknown" : readableSize(progress.behind_bytes);
     },
     AGE: (connector) => {
-      const waitingMs = waitingMsOf(connector, nowMs);
+      const waitingMs = oldestUnwrittenRecordAgeMs(connector, nowMs);
       return waitingMs === undefined ? "-" : readableDuration(waitingMs);
     },
   };

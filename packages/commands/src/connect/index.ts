@@ -9,4 +9,4 @@ export {
   pluginPath,
   WorkerResponseError,
 } from "./connect-service.ts";
-export { failureReasonsOf, stateOf, waitingMsOf, workersOf } from "./connector-state.ts";
+export { failureReasonsOf, oldestUnwrittenRecordAgeMs, workersOf, worstConnectorState } from "./connector-state.ts";

@@ -8,7 +8,7 @@ import { readableDuration } from "../terminal/readable.ts";
 import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export interface GroupViews extends OutputOptions {
+export interface DescribeGroupOptions extends OutputOptions {
   readonly offsets?: true;
   readonly members?: true;
   readonly state?: string | true;
@@ -45,7 +45,7 @@ export async function describeGroups(
   terminal: Terminal,
   admin: Admin,
   groupIds: readonly string[],
-  options: GroupViews,
+  options: DescribeGroupOptions,
 ): Promise<void> {
   const described = await admin.groups.describe(groupIds);
   const groups = described.filter((group): group is Group => group.error === undefined);
@@ -157,7 +157,7 @@ function showMembers(
   terminal: Terminal,
   groups: readonly Group[],
   failed: readonly FailedGroup[],
-  options: GroupViews,
+  options: DescribeGroupOptions,
 ): void {
   printErrors(terminal, failed);
   const members = groups.flatMap(({ groupId: group, members: all }) => all.map((member) => ({ group, ...member })));
@@ -200,7 +200,7 @@ function showStates(
   terminal: Terminal,
   groups: readonly Group[],
   failed: readonly FailedGroup[],
-  options: GroupViews,
+  options: DescribeGroupOptions,
 ): void {
   printErrors(terminal, failed);
   const epochs = {

@@ -3,7 +3,13 @@
  * lag, and a summary.
  */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
-import { type MissingResult, type OutputOptions, print, printErrors, resultOrKafkaError } from "../terminal/output.ts";
+import {
+  type OutputOptions,
+  type PartialResultError,
+  print,
+  printErrors,
+  resultOrKafkaError,
+} from "../terminal/output.ts";
 import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { formatLagTime, orUnknown } from "./groups-describe.ts";
@@ -35,7 +41,7 @@ export interface OverviewOptions extends OutputOptions {
 const shownMax = 20;
 
 export async function showGroupsOverview(terminal: Terminal, admin: Admin, options: OverviewOptions): Promise<void> {
-  const unheard: MissingResult[] = [];
+  const unheard: PartialResultError[] = [];
   const listed = await admin.groups.list({ onMissing: (error) => void unheard.push({ error }) });
   const groups = await counted(admin, listed);
   const isForUsers = terminal.isOutputTty && options.json !== true;

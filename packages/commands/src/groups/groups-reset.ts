@@ -7,7 +7,7 @@ import type { Admin, OffsetResetTarget, Outcome, TopicPartition } from "@samsa/c
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { partitionsOf } from "../cluster-command/partition-names.ts";
-import { newOffsets } from "../kafka-output/groups.ts";
+import { formatResetOffsets } from "../kafka-output/groups.ts";
 import { textOfFile } from "../properties/file-text.ts";
 import { type OutputOptions, print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
@@ -99,7 +99,7 @@ export async function resetOffsets(
     options,
     rows,
     options.export === true ? csv : shown,
-    options.export === true ? csv : () => newOffsets(rows),
+    options.export === true ? csv : () => formatResetOffsets(rows),
   );
   if (options.execute !== true && options.export !== true)
     terminal.writeMessage("Dry run: nothing was changed. --execute applies the change.");

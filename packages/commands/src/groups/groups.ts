@@ -6,7 +6,7 @@ import type { Command } from "commander";
 import { RE2JS } from "re2js";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, requiredArgument, singleGroup } from "../cluster-command/actions.ts";
+import { addActions, parseAction, requiredArgument, requireSingleGroup } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -16,14 +16,14 @@ import {
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { partitionsOf } from "../cluster-command/partition-names.ts";
-import { type MissingResult, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
+import { type PartialResultError, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { describeGroups, type GroupViews } from "./groups-describe.ts";
+import { type DescribeGroupOptions, describeGroups } from "./groups-describe.ts";
 import { showGroupsOverview } from "./groups-overview.ts";
 import { type ResetOptions, resetOffsets } from "./groups-reset.ts";
 
-interface GroupsOptions extends ClusterOptions, GroupViews, ResetOptions {
+interface GroupsOptions extends ClusterOptions, DescribeGroupOptions, ResetOptions {
   readonly group?: readonly string[];
   readonly allGroups?: true;
   readonly type?: string | true;
@@ -111,7 +111,7 @@ async function chosen(
   { action, isAll }: { readonly action: string; readonly isAll: boolean },
 ): Promise<readonly string[]> {
   if (!isAll) requiredArgument(requested[0], `samsa groups ${action} NAME`);
-  const missing: MissingResult[] = [];
+  const missing: PartialResultError[] = [];
   const listed = await admin.groups.list({ onMissing: (error) => void missing.push({ error }) });
   const all = listed.flatMap(({ groupId, type }) => (type === "share" ? [] : groupId));
   if (isAll) {
@@ -137,7 +137,7 @@ async function list(terminal: Terminal, admin: Admin, options: GroupsOptions): P
     typeof requested === "string" ? requested.split(",").map((each) => each.trim()) : undefined;
   const states = among(state);
   const types = among(type);
-  const missing: MissingResult[] = [];
+  const missing: PartialResultError[] = [];
   const groups = await admin.groups.list({
     ...(states && { states }),
     ...(types && { types }),
@@ -172,7 +172,7 @@ async function deleteOffsets(
   groups: readonly string[],
   options: GroupsOptions,
 ): Promise<void> {
-  const group = singleGroup(groups, "Offsets are deleted");
+  const group = requireSingleGroup(groups, "Offsets are deleted");
   if (options.topic === undefined) throw new StartError("Missing --topic.");
   const partitions = await partitionsOf(admin, options.topic);
   const outcomes = await admin.groups.deleteOffsets(group, partitions);
@@ -188,7 +188,7 @@ async function removeMembers(
   groups: readonly string[],
   options: GroupsOptions,
 ): Promise<void> {
-  const group = singleGroup(groups, "Members are removed");
+  const group = requireSingleGroup(groups, "Members are removed");
   if (options.member === undefined) throw new StartError("Missing --member.");
   const outcomes = await admin.groups.removeMembers(
     group,

@@ -2,8 +2,8 @@
 import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
 import { formatAssignment } from "../cluster-command/partition-names.ts";
 import {
-  type MissingResult,
   type OutputOptions,
+  type PartialResultError,
   print,
   printErrors,
   resultOrKafkaError,
@@ -12,7 +12,7 @@ import {
 import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export interface ShareGroupViews extends OutputOptions {
+export interface DescribeShareGroupOptions extends OutputOptions {
   readonly offsets?: true;
   readonly members?: true;
   readonly state?: string | true;
@@ -32,7 +32,7 @@ const dash = (value: number | null) => (value === null || value < 0 ? "-" : valu
 
 /** One line per group, with its total lag. */
 export async function showShareGroupsOverview(terminal: Terminal, admin: Admin, options: OutputOptions): Promise<void> {
-  const unheard: MissingResult[] = [];
+  const unheard: PartialResultError[] = [];
   const groups = await admin.shareGroups.list({ onMissing: (error) => void unheard.push({ error }) });
   const rows = await Promise.all(
     groups.map(async (group) => ({ ...group, ...(await shareLag(admin, group.groupId)) })),
@@ -65,7 +65,7 @@ export async function describeShareGroups(
   terminal: Terminal,
   admin: Admin,
   groupIds: readonly string[],
-  options: ShareGroupViews,
+  options: DescribeShareGroupOptions,
 ): Promise<void> {
   if (options.members === true) return showMembers(terminal, admin, groupIds, options);
   if (options.state !== undefined) return showStates(terminal, admin, groupIds, options);
@@ -96,7 +96,7 @@ async function showMembers(
   terminal: Terminal,
   admin: Admin,
   groupIds: readonly string[],
-  options: ShareGroupViews,
+  options: DescribeShareGroupOptions,
 ): Promise<void> {
   const outcomes = await admin.shareGroups.describe(groupIds);
   const members = successfulOutcomes(terminal, outcomes).flatMap(({ groupId: group, members: all }) =>
@@ -121,7 +121,7 @@ async function showStates(
   terminal: Terminal,
   admin: Admin,
   groupIds: readonly string[],
-  options: ShareGroupViews,
+  options: DescribeShareGroupOptions,
 ): Promise<void> {
   const outcomes = await admin.shareGroups.describe(groupIds);
   const groups = successfulOutcomes(terminal, outcomes);

@@ -3,7 +3,7 @@ import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, requiredArgument, singleGroup } from "../cluster-command/actions.ts";
+import { addActions, parseAction, requiredArgument, requireSingleGroup } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -12,13 +12,17 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { type MissingResult, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
+import { type PartialResultError, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type ResetOptions, resetOffsets } from "./groups-reset.ts";
-import { describeShareGroups, type ShareGroupViews, showShareGroupsOverview } from "./share-groups-describe.ts";
+import {
+  type DescribeShareGroupOptions,
+  describeShareGroups,
+  showShareGroupsOverview,
+} from "./share-groups-describe.ts";
 
-interface ShareGroupsOptions extends ClusterOptions, ShareGroupViews, ResetOptions {
+interface ShareGroupsOptions extends ClusterOptions, DescribeShareGroupOptions, ResetOptions {
   readonly group?: readonly string[];
   readonly allGroups?: true;
 }
@@ -79,7 +83,7 @@ async function chosen(
   { action, isAll }: { readonly action: string; readonly isAll: boolean },
 ): Promise<readonly string[]> {
   if (!isAll) requiredArgument(requested[0], `samsa share-groups ${action} NAME`);
-  const missing: MissingResult[] = [];
+  const missing: PartialResultError[] = [];
   const listed = await admin.groups.list({ onMissing: (error) => void missing.push({ error }) });
   const all = listed.flatMap(({ groupId, type }) => (type === "share" ? groupId : []));
   if (isAll) {
@@ -102,8 +106,8 @@ async function chosen(
 async function list(terminal: Terminal, admin: Admin, options: ShareGroupsOptions): Promise<void> {
   const { state } = options;
   const states = typeof state === "string" ? state.split(",").map((each) => each.trim()) : undefined;
-  const missing: MissingResult[] = [];
-  const onMissing = (error: MissingResult["error"]) => void missing.push({ error });
+  const missing: PartialResultError[] = [];
+  const onMissing = (error: PartialResultError["error"]) => void missing.push({ error });
   const groups = await admin.shareGroups.list({ ...(states && { states }), onMissing });
   printErrors(terminal, missing);
   const titled = () => table(groups, { GROUP: ({ groupId }) => groupId, STATE: (group) => group.state });
@@ -129,7 +133,7 @@ async function deleteOffsets(
   groups: readonly string[],
   options: ShareGroupsOptions,
 ): Promise<void> {
-  const group = singleGroup(groups, "Offsets are deleted");
+  const group = requireSingleGroup(groups, "Offsets are deleted");
   if (options.topic === undefined) throw new StartError("Missing --topic.");
   const outcomes = await admin.shareGroups.deleteOffsets(group, options.topic);
   const deleted = successfulOutcomes(terminal, outcomes);

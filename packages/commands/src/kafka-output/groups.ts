@@ -106,7 +106,7 @@ export function groupState(group: State): string {
   );
 }
 
-export function newOffsets(
+export function formatResetOffsets(
   rows: readonly (TopicPartition & { readonly group: string; readonly offset: number })[],
 ): string {
   const widths = [longest(rows.map(({ group }) => group)), longest(rows.map(({ topic }) => topic)), 10];

@@ -1,4 +1,4 @@
 export { textOfFile } from "./file-text.ts";
-export { javaProperty, withAllowedOAuthUrls } from "./java-options.ts";
+export { javaSystemProperty, withAllowedOAuthUrls } from "./java-options.ts";
 export { resolveConfigProviders } from "./provided-values.ts";
 export { listOf, parseProperties, readProperties } from "./read-properties.ts";

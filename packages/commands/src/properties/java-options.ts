@@ -2,7 +2,7 @@
 import { allowedLocationKeys } from "@samsa/metadata/configuration";
 
 /** Returns the value of `-DNAME=VALUE`; undefined if it is not set. */
-export function javaProperty(javaOptions: string, name: string): string | undefined {
+export function javaSystemProperty(javaOptions: string, name: string): string | undefined {
   const pairs = [...javaOptions.matchAll(/(?:^|\s)-D([^\s=]+)==?(?:"([^"]*)"|(\S*))/g)];
   const [, , quoted, plain] = pairs.findLast(([, key]) => key === name) ?? [];
   return quoted ?? plain;
@@ -13,7 +13,7 @@ export function withAllowedOAuthUrls(
   settings: ReadonlyMap<string, string>,
   javaOptions = "",
 ): ReadonlyMap<string, string> {
-  const pairs = allowedLocationKeys.map((key) => [key, javaProperty(javaOptions, key)] as const);
+  const pairs = allowedLocationKeys.map((key) => [key, javaSystemProperty(javaOptions, key)] as const);
   const defined = pairs.filter((pair): pair is [string, string] => pair[1] !== undefined);
   return new Map([...defined, ...settings]);
 }

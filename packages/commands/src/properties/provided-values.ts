@@ -7,7 +7,7 @@
  */
 import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
-import { type Lookup, providerClasses } from "./provider-classes.ts";
+import { type ConfigProviderLookup, providerClasses } from "./provider-classes.ts";
 import { listOf } from "./read-properties.ts";
 
 type Settings = ReadonlyMap<string, string>;
@@ -49,7 +49,7 @@ export async function resolveConfigProviders<Result>(
 }
 
 function lookedUp(
-  lookup: Lookup,
+  lookup: ConfigProviderLookup,
   { name, whole, rest }: { readonly name: string; readonly whole: string; readonly rest: string },
 ): string | undefined {
   const colon = rest.indexOf(":");
@@ -69,8 +69,8 @@ function withoutValues(message: string, values: Settings): string {
     .reduce((text, [whole, value]) => text.replaceAll(value, () => whole), message);
 }
 
-async function lookupsOf(settings: Settings): Promise<ReadonlyMap<string, Lookup>> {
-  const lookups = new Map<string, Lookup>();
+async function lookupsOf(settings: Settings): Promise<ReadonlyMap<string, ConfigProviderLookup>> {
+  const lookups = new Map<string, ConfigProviderLookup>();
   for (const provider of listOf(settings.get(providersKey))) {
     const prefix = `${providersKey}.${provider}`;
     const name = settings.get(`${prefix}.class`)?.trim();

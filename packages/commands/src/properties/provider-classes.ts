@@ -11,10 +11,10 @@ import { textOfFile } from "./file-text.ts";
 import { parseProperties } from "./read-properties.ts";
 
 /** Returns undefined if the key does not exist. Throws if the source cannot be read. */
-export type Lookup = (path: string, key: string) => string | undefined;
+export type ConfigProviderLookup = (path: string, key: string) => string | undefined;
 type Parameters = (name: string) => string | undefined;
 
-type Provider = (parameters: Parameters) => Lookup | Promise<Lookup>;
+type Provider = (parameters: Parameters) => ConfigProviderLookup | Promise<ConfigProviderLookup>;
 
 /** By the class names of Kafka. */
 export const providerClasses: ReadonlyMap<string, Provider> = new Map<string, Provider>([
@@ -23,7 +23,7 @@ export const providerClasses: ReadonlyMap<string, Provider> = new Map<string, Pr
   ["org.apache.kafka.common.config.provider.DirectoryConfigProvider", directory],
 ]);
 
-async function environment(parameters: Parameters): Promise<Lookup> {
+async function environment(parameters: Parameters): Promise<ConfigProviderLookup> {
   const isAllowed = await wholeMatch(parameters("allowlist.pattern"));
   return (path, key) => {
     if (path !== "") throw new Error("environment variables have no path");
@@ -44,7 +44,7 @@ async function wholeMatch(pattern: string | undefined): Promise<(text: string) =
   }
 }
 
-function propertiesFile(parameters: Parameters): Lookup {
+function propertiesFile(parameters: Parameters): ConfigProviderLookup {
   const allowed = allowedPaths(parameters("allowed.paths"));
   return (path, key) => {
     const file = path === "" ? undefined : allowed(path);
@@ -52,7 +52,7 @@ function propertiesFile(parameters: Parameters): Lookup {
   };
 }
 
-function directory(parameters: Parameters): Lookup {
+function directory(parameters: Parameters): ConfigProviderLookup {
   const allowed = allowedPaths(parameters("allowed.paths"));
   return (path, key) => {
     const allowedPath = path === "" ? undefined : allowed(path);

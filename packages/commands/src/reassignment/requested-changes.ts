@@ -1,7 +1,7 @@
 /** Determines the changes of `samsa reassign` from its options: from a file, or from a generated plan. */
 import type { Admin } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import { numbersOf } from "../cluster-command/partition-names.ts";
+import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
 import { readReassignment, readTopics } from "./kafka-json.ts";
 import type { BrokerWithRack, PartitionReplicas } from "./placement.ts";
@@ -113,7 +113,7 @@ function chosenTopics(topics: readonly Topic[], options: TargetOptions): Topic[]
 
 function allowedBrokers(brokers: readonly BrokerWithRack[], options: TargetOptions): BrokerWithRack[] {
   const { brokers: list, removeBroker = [], disableRackAware } = options;
-  const ids = list === undefined ? brokers.map(({ id }) => id) : numbersOf(list);
+  const ids = list === undefined ? brokers.map(({ id }) => id) : parseNumberList(list);
   if (ids === undefined) throw new StartError(`--brokers ${list}: expected ids such as 1,2`);
   checkBrokers(ids, brokers);
   return brokers

@@ -8,8 +8,8 @@ import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
 import type { LoginOptions } from "../servers/access.ts";
 import { registryOptionsOf, ServerNotFoundError, serverKinds, serverOfCluster } from "../servers/find-server.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { warningsTo } from "../terminal/warnings.ts";
-import { type ReadValue, registryValueType } from "./registry-values.ts";
+import { terminalWarningLogger } from "../terminal/warnings.ts";
+import { type DecodedValue, registryValueType } from "./registry-values.ts";
 
 /** Binary keys can look as if each had another schema, and each would cost a request. */
 const unknownSchemasMax = 10;
@@ -18,7 +18,7 @@ const unknownSchemasMax = 10;
 export type RegistryOption = string | boolean | undefined;
 
 /** In `samsa produce --registry orders`, the word after the option is the topic. `include` replaces a topic. */
-export function registryAndTopic(
+export function parseRegistryAndTopic(
   registry: RegistryOption,
   topic: string | undefined,
   include?: string,
@@ -48,10 +48,10 @@ export class ClusterRegistry implements AsyncDisposable {
   }
 
   /** The registry is searched when the first record names a schema. A topic may contain any bytes, so none are refused. */
-  values(): ValueType<ReadValue> {
-    const logger = warningsTo(this.#terminal);
+  values(): ValueType<DecodedValue> {
+    const logger = terminalWarningLogger(this.#terminal);
     const unknown = new Set<number | string>();
-    let type: ValueType<ReadValue> | undefined;
+    let type: ValueType<DecodedValue> | undefined;
     let finding: Promise<void> | undefined;
     let isSearched = false;
     const isDecoded = (bytes: Buffer, origin: RecordOrigin | undefined) =>

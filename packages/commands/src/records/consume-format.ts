@@ -5,10 +5,10 @@ import { plainValue } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { StartError } from "../calling/start-error.ts";
 import { readableBytes, withoutControls } from "../terminal/readable.ts";
-import { decodeNumber, typeOfClass, type ValueType } from "./consume-values.ts";
-import { type ReadValue, SchemaValue } from "./registry-values.ts";
+import { decodeNumber, type ValueType, valueTypeOfDeserializer } from "./consume-values.ts";
+import { type DecodedValue, SchemaValue } from "./registry-values.ts";
 
-type Record = ConsumedRecord<ReadValue, ReadValue>;
+type Record = ConsumedRecord<DecodedValue, DecodedValue>;
 export type RecordFormatter = (record: Record) => string | Buffer;
 
 const defaults = {
@@ -53,13 +53,13 @@ export function recordFormatter(
     if (!formatterKeys.some((known) => known === key))
       throw new StartError(`Unknown formatter property ${key}; expected one of: ${formatterKeys.join(", ")}`);
   const setting = (key: FormatterKey) => properties.get(key) ?? defaults[key];
-  const typeBy = (key: FormatterKey) => (setting(key) === "" ? undefined : typeOfClass(setting(key)));
+  const typeBy = (key: FormatterKey) => (setting(key) === "" ? undefined : valueTypeOfDeserializer(setting(key)));
   const ofKeys = keyType ?? typeBy("key.deserializer");
   const ofValues = valueType ?? typeBy("value.deserializer");
   const ofHeaders = typeBy("headers.deserializer");
   const nothing = setting("null.literal");
   const hasIds = setting("print.schema.ids").toLowerCase() === "true";
-  const shown = (bytes: ReadValue, type: ValueType | undefined): Buffer => {
+  const shown = (bytes: DecodedValue, type: ValueType | undefined): Buffer => {
     if (bytes === null) return Buffer.from(nothing);
     if (bytes instanceof SchemaValue) {
       const text = `${printJson(bytes.value)}${hasIds ? `${setting("schema.id.separator")}${bytes.schema}` : ""}`;
@@ -123,11 +123,11 @@ export function jsonFormatter({ isOutputTty, keyType, valueType }: FormatOptions
   };
 }
 
-function schemaIn(name: string, value: ReadValue): { readonly [name: string]: number | string } {
+function schemaIn(name: string, value: DecodedValue): { readonly [name: string]: number | string } {
   return value instanceof SchemaValue ? { [name]: value.schema } : {};
 }
 
-function jsonOf(bytes: ReadValue, type: ValueType | undefined): unknown {
+function jsonOf(bytes: DecodedValue, type: ValueType | undefined): unknown {
   if (bytes === null) return null;
   if (bytes instanceof SchemaValue) return plainValue(bytes.value);
   const digits = decodeNumber(bytes, type);

@@ -29,7 +29,7 @@ const ofClasses: ReadonlyMap<string, ValueType> = new Map([
 const kafkasClasses = "org.apache.kafka.common.serialization.";
 
 /** Throws `StartError` if the class is not one of Kafka's own. */
-export function typeOfClass(name: string): ValueType {
+export function valueTypeOfDeserializer(name: string): ValueType {
   const type = name.startsWith(kafkasClasses) ? ofClasses.get(name.slice(kafkasClasses.length)) : undefined;
   if (type === undefined)
     throw new StartError(

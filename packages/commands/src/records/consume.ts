@@ -15,13 +15,13 @@ import {
   withKafka,
 } from "../cluster-command/connection.ts";
 import { propertiesOf } from "../cluster-command/properties.ts";
-import { chooseTopics, wholeNamePattern } from "../cluster-command/topic-names.ts";
+import { anchoredPattern, chooseTopics } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { warningsTo } from "../terminal/warnings.ts";
-import { ClusterRegistry, type RegistryOption, registryAndTopic } from "./cluster-registry.ts";
+import { terminalWarningLogger } from "../terminal/warnings.ts";
+import { ClusterRegistry, parseRegistryAndTopic, type RegistryOption } from "./cluster-registry.ts";
 import { formatterKeys, jsonFormatter, type RecordFormatter, recordFormatter } from "./consume-format.ts";
-import { typeOfClass, type ValueType, valueTypes } from "./consume-values.ts";
-import { type ReadValue, registryIn, registryValueType, splitProperties } from "./registry-values.ts";
+import { type ValueType, valueTypeOfDeserializer, valueTypes } from "./consume-values.ts";
+import { type DecodedValue, registryFromProperties, registryValueType, splitProperties } from "./registry-values.ts";
 
 interface ConsumeOptions extends ClusterOptions {
   readonly topic?: string;
@@ -47,7 +47,7 @@ interface ConsumeOptions extends ClusterOptions {
   readonly consumerProperty?: readonly string[];
 }
 
-type Options = ConsumerOptions<ReadValue, ReadValue>;
+type Options = ConsumerOptions<DecodedValue, DecodedValue>;
 
 const isolationLevels = ["read_uncommitted", "read_committed"] as const;
 const withoutEffect = ["--skip-message-on-error", "--enable-systest-events"];
@@ -102,7 +102,7 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command, "--consumer.config");
   command.action(async (name: string | undefined, options: ConsumeOptions) => {
     refuseFormatter(options);
-    const { registry, topic } = registryAndTopic(options.registry, name ?? options.topic, options.include);
+    const { registry, topic } = parseRegistryAndTopic(options.registry, name ?? options.topic, options.include);
     const { key, keyDeserializer, value, valueDeserializer } = options;
     const [ofRegistry, properties] = splitProperties(
       propertiesOf(
@@ -117,16 +117,17 @@ export function define(command: Command, terminal: Terminal): void {
     );
     const types = {
       isOutputTty: terminal.isOutputTty,
-      keyType: key ?? (keyDeserializer === undefined ? undefined : typeOfClass(keyDeserializer)),
-      valueType: value ?? (valueDeserializer === undefined ? undefined : typeOfClass(valueDeserializer)),
+      keyType: key ?? (keyDeserializer === undefined ? undefined : valueTypeOfDeserializer(keyDeserializer)),
+      valueType: value ?? (valueDeserializer === undefined ? undefined : valueTypeOfDeserializer(valueDeserializer)),
     };
     const format = options.json === true ? jsonFormatter(types) : recordFormatter(properties, types);
     await withKafka(
       options,
       async (kafka) => {
         await using ofCluster = new ClusterRegistry(kafka, options, terminal);
-        const address = (await registryIn(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
-        const requested = address && (await registryValueType(address, warningsTo(terminal)));
+        const address =
+          (await registryFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
+        const requested = address && (await registryValueType(address, terminalWarningLogger(terminal)));
         // A program that reads the output gets the stored bytes, whichever schemas exist.
         const isAutomatic = registry !== false && terminal.isOutputTty && !terminal.isForKafkaScripts;
         const type = requested ?? (isAutomatic ? ofCluster.values() : undefined);
@@ -138,7 +139,7 @@ export function define(command: Command, terminal: Terminal): void {
         const settings = { ...(await consumerOptions(kafka, topic, options)), ...read };
         await printRecords(terminal, kafka, settings, { ...options, format, isHinted });
       },
-      { logger: warningsTo(terminal) },
+      { logger: terminalWarningLogger(terminal) },
     );
   });
 }
@@ -164,7 +165,7 @@ async function consumerOptions(kafka: Kafka, name: string | undefined, options: 
   if ((name === undefined) === (include === undefined))
     throw new StartError("Missing topic. Usage: samsa consume TOPIC, or --include PATTERN.");
   if (include !== undefined) {
-    const pattern = wholeNamePattern(include);
+    const pattern = anchoredPattern(include);
     if (options.untilEnd === true && !(await kafka.admin().topics.list()).some(({ name }) => pattern.test(name)))
       throw new StartError(`No topic matches ${include}.`);
     return { ...common, topics: pattern, ...(group === undefined ? {} : { group }) };
@@ -200,7 +201,7 @@ async function printRecords(
     timeoutMs,
   }: ConsumeOptions & { readonly format: RecordFormatter; readonly isHinted: boolean },
 ): Promise<void> {
-  const consumer = kafka.consumer<ReadValue, ReadValue>(settings);
+  const consumer = kafka.consumer<DecodedValue, DecodedValue>(settings);
   const end = () => void consumer.close();
   const ignoreNoMore = terminal.onInterrupt(end);
   // A member of a group must commit and leave, or its successor waits for its session and repeats its records.
@@ -216,7 +217,7 @@ async function printRecords(
   let isHintUseful = terminal.isOutputTty && isHinted;
   try {
     if (maxMessages === 0) return;
-    for await (const record of consumer as AsyncIterable<ConsumedRecord<ReadValue, ReadValue>>) {
+    for await (const record of consumer as AsyncIterable<ConsumedRecord<DecodedValue, DecodedValue>>) {
       terminal.write(format(record));
       if (isHintUseful && namesSchema(record.value)) {
         isHintUseful = false;
@@ -239,7 +240,7 @@ async function printRecords(
 }
 
 /** Whether the value begins like one of Confluent's clients. Numbers of 4 and 8 bytes may begin like that, too. */
-function namesSchema(value: ReadValue): boolean {
+function namesSchema(value: DecodedValue): boolean {
   if (!Buffer.isBuffer(value) || value.length < 6 || value.length === 8 || value[0] !== 0) return false;
   const id = value.readUInt32BE(1);
   return id > 0 && id < 2 ** 24;

@@ -6,7 +6,7 @@
 import type { RecordToSend } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
-import type { TextWriters } from "./registry-values.ts";
+import type { KeyValueEncoders } from "./registry-values.ts";
 
 type Record = RecordToSend<Buffer | null, Buffer | null>;
 type LineParser = (line: Buffer, number: number) => Record;
@@ -24,13 +24,13 @@ const defaults = {
 
 type ReaderKey = keyof typeof defaults;
 
-export const readerKeys = Object.keys(defaults) as readonly ReaderKey[];
+export const readerPropertyKeys = Object.keys(defaults) as readonly ReaderKey[];
 
 /** Throws `StartError` for an unknown property. The returned parser throws it for a line without a required part. */
 export function lineParser(properties: ReadonlyMap<string, string>): LineParser {
   for (const key of properties.keys())
-    if (!readerKeys.some((known) => known === key))
-      throw new StartError(`Unknown reader property ${key}; expected one of: ${readerKeys.join(", ")}`);
+    if (!readerPropertyKeys.some((known) => known === key))
+      throw new StartError(`Unknown reader property ${key}; expected one of: ${readerPropertyKeys.join(", ")}`);
   const setting = (key: ReaderKey) => latin1(properties.get(key) ?? defaults[key] ?? "");
   const isSet = (key: ReaderKey) => setting(key).toLowerCase() === "true";
   const marker = properties.has("null.marker") ? setting("null.marker") : undefined;
@@ -75,7 +75,7 @@ export function lineParser(properties: ReadonlyMap<string, string>): LineParser 
 }
 
 /** Keys stay as they are if the topic has no schema for them. The parser throws `StartError` for a value that does not fit. */
-export function encodedLines(parse: LineParser, writers: TextWriters): LineParser {
+export function encodedLines(parse: LineParser, writers: KeyValueEncoders): LineParser {
   return (line, number) => {
     const record = parse(line, number);
     const encoded = (part: "key" | "value"): Buffer | null | undefined => {

@@ -15,10 +15,10 @@ import {
 import { propertiesOf } from "../cluster-command/properties.ts";
 import { linesOf, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { warningsTo } from "../terminal/warnings.ts";
-import { ClusterRegistry, type RegistryOption, registryAndTopic } from "./cluster-registry.ts";
-import { encodedLines, lineParser, readerKeys } from "./produce-lines.ts";
-import { registryIn, splitProperties, topicWriters } from "./registry-values.ts";
+import { terminalWarningLogger } from "../terminal/warnings.ts";
+import { ClusterRegistry, parseRegistryAndTopic, type RegistryOption } from "./cluster-registry.ts";
+import { encodedLines, lineParser, readerPropertyKeys } from "./produce-lines.ts";
+import { registryFromProperties, schemaEncodersOf, splitProperties } from "./registry-values.ts";
 
 interface ProduceOptions extends ClusterOptions {
   readonly topic?: string;
@@ -58,7 +58,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--topic <name>", "same as the argument")
     .option(
       "--reader-property <key=value>",
-      `the input format: ${readerKeys.join(", ")}; may be repeated`,
+      `the input format: ${readerPropertyKeys.join(", ")}; may be repeated`,
       collectRepeatedOption,
     )
     .addOption(
@@ -91,13 +91,13 @@ export function define(command: Command, terminal: Terminal): void {
   command.action(async (name: string | undefined, options: ProduceOptions) => {
     if (options.lineReader !== undefined)
       throw new StartError("--line-reader is not supported: Java classes cannot be loaded.");
-    const { registry, topic: named } = registryAndTopic(options.registry, name ?? options.topic);
+    const { registry, topic: named } = parseRegistryAndTopic(options.registry, name ?? options.topic);
     const topic = requiredArgument(named, "samsa produce TOPIC");
     const { timeout: lingerMs, requestTimeoutMs, ...cluster } = options;
     // A missing topic is created if the brokers have auto.create.topics.enable, as with Kafka's producer.
     const others = {
       allowAutoTopicCreation: true,
-      logger: warningsTo(terminal),
+      logger: terminalWarningLogger(terminal),
       ...(requestTimeoutMs === undefined ? {} : { requestTimeoutMs }),
     };
     await withKafka(
@@ -111,8 +111,9 @@ export function define(command: Command, terminal: Terminal): void {
         );
         const parseLine = lineParser(properties);
         await using ofCluster = new ClusterRegistry(kafka, cluster, terminal);
-        const address = (await registryIn(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
-        const writers = address && (await topicWriters(address, topic));
+        const address =
+          (await registryFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
+        const writers = address && (await schemaEncodersOf(address, topic));
         const parse = writers === undefined ? parseLine : encodedLines(parseLine, writers);
         await using producer = kafka.producer(settings);
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");

@@ -21,7 +21,7 @@ export class SchemaValue {
   }
 }
 
-export type ReadValue = Buffer | SchemaValue | null;
+export type DecodedValue = Buffer | SchemaValue | null;
 
 const ofRegistry = /^(schema\.registry|basic\.auth|bearer\.auth)\./;
 
@@ -34,7 +34,7 @@ export function splitProperties(
 }
 
 /** Records without a schema are returned unchanged: keys are often strings. */
-export async function registryValueType(options: RegistryOptions, logger: Logger): Promise<ValueType<ReadValue>> {
+export async function registryValueType(options: RegistryOptions, logger: Logger): Promise<ValueType<DecodedValue>> {
   const { Registry, RegistryError } = await import("@samsa/registry");
   const type = new Registry({ ...options, logger }).value();
   const logged = new Set<string>();
@@ -63,13 +63,13 @@ export async function registryValueType(options: RegistryOptions, logger: Logger
   };
 }
 
-export interface TextWriters {
+export interface KeyValueEncoders {
   readonly key: TextWriter | undefined;
   readonly value: TextWriter;
 }
 
 /** Encodes texts with the newest schemas of the topic. Throws `StartError`. */
-export async function topicWriters(options: RegistryOptions, topic: string): Promise<TextWriters> {
+export async function schemaEncodersOf(options: RegistryOptions, topic: string): Promise<KeyValueEncoders> {
   const { textWriter } = await import("@samsa/registry/text-writer");
   const [key, value] = await Promise.all(["key", "value"].map((part) => textWriter(options, `${topic}-${part}`))).catch(
     (error: unknown) => {
@@ -83,7 +83,9 @@ export async function topicWriters(options: RegistryOptions, topic: string): Pro
 }
 
 /** Returns undefined if the properties name no registry. Throws `StartError`. */
-export async function registryIn(properties: ReadonlyMap<string, string>): Promise<RegistryOptions | undefined> {
+export async function registryFromProperties(
+  properties: ReadonlyMap<string, string>,
+): Promise<RegistryOptions | undefined> {
   const url = properties.get("schema.registry.url");
   if (url !== undefined) return { url, ...(await accessOf(properties)) };
   if (properties.size > 0) throw new StartError(`${[...properties.keys()][0]} requires schema.registry.url.`);

@@ -7,7 +7,7 @@ import {
   serversResponse,
 } from "@samsa/client/connections";
 import { Deadline } from "@samsa/client/internals";
-import { shownAddress } from "../terminal/readable.ts";
+import { formatAddress } from "../terminal/readable.ts";
 
 export interface ClusterServer extends ServerDescription {
   readonly brokerId: number;
@@ -71,6 +71,6 @@ export async function describeBrokers(
 /** A server that listens on all addresses is at the host under which this client knows its broker. */
 function urlAt(url: string, host: string): string {
   return url.replace(/(?<=:\/\/)(?:0\.0\.0\.0|\[::\]):(\d+)/, (_, port: string) =>
-    shownAddress({ host, port: Number(port) }),
+    formatAddress({ host, port: Number(port) }),
   );
 }

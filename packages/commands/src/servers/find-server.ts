@@ -107,7 +107,7 @@ export async function findServer(
 ): Promise<FoundServer> {
   const { kind, options } = search;
   const { bootstrapServer } = options;
-  if (url !== undefined) return serverAt(url, search);
+  if (url !== undefined) return serverAtAddress(url, search);
   if (bootstrapServer !== undefined) return serverOfBrokers(bootstrapServer, search);
   const [hasDefault, hasNode] = await Promise.all([listens(kind.defaultUrl), listens(`tcp://${defaultBrokers}`)]);
   if (!hasDefault && hasNode) return serverOfBrokers(defaultBrokers, search);
@@ -117,7 +117,7 @@ export async function findServer(
     if (found !== undefined && new URL(found.url).port === new URL(kind.defaultUrl).port) return found;
     await found?.[Symbol.asyncDispose]();
   }
-  return serverAt(kind.defaultUrl, search);
+  return serverAtAddress(kind.defaultUrl, search);
 }
 
 async function serverOfBrokers(bootstrapServer: string, search: Search): Promise<FoundServer> {
@@ -130,7 +130,7 @@ async function serverOfBrokers(bootstrapServer: string, search: Search): Promise
 }
 
 /** The server at an address that the user has named. */
-export async function serverAt(url: string, { kind, options, terminal }: Search): Promise<FoundServer> {
+export async function serverAtAddress(url: string, { kind, options, terminal }: Search): Promise<FoundServer> {
   const access = await loginFromOptions(options, terminal, kind.passwordVariable);
   return { url, access, user: access.login?.split(":")[0], [Symbol.asyncDispose]: async () => {} };
 }
@@ -138,8 +138,8 @@ export async function serverAt(url: string, { kind, options, terminal }: Search)
 /** `kafka` must stay open until the result is disposed. Rejects like `findServer`. */
 export async function serverOfCluster(kafka: Kafka, search: Search): Promise<FoundServer> {
   const { kind, urlOption } = search;
-  const server = await listeningServer(kafka, search);
-  const found = await serverAt(server.url, search);
+  const server = await waitForServer(kafka, search);
+  const found = await serverAtAddress(server.url, search);
   const { login, ...trust } = found.access;
   if (!server.requiresLogin) return { ...found, access: trust, user: undefined };
   if (!server.url.startsWith("https:") && !isLoopback(new URL(server.url).hostname))
@@ -172,7 +172,7 @@ export function registryOptionsOf({ url, access: { login, ca } }: FoundServer): 
 type ClusterSearch = Omit<Search, "options" | "terminal">;
 
 /** Waits for a server that is starting. Rejects with `ServerNotFoundError` or the client's error. */
-export async function listeningServer(
+export async function waitForServer(
   kafka: Kafka,
   search: ClusterSearch,
 ): Promise<ClusterServer & { readonly url: string }> {

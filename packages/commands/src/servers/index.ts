@@ -1,3 +1,3 @@
 export { describeServers } from "./cluster-servers.ts";
-export { listeningServer, ServerNotFoundError, serverKinds } from "./find-server.ts";
+export { ServerNotFoundError, serverKinds, waitForServer } from "./find-server.ts";
 export { parseTokenUserName } from "./token-login.ts";

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { print } from "../terminal/output.ts";
-import { shownAddress } from "../terminal/readable.ts";
+import { formatAddress } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type ClusterBroker, describeBrokers } from "./cluster-servers.ts";
@@ -34,7 +34,7 @@ export function define(command: Command, terminal: Terminal): void {
           name: "broker",
           node: broker.id,
           state: "fenced",
-          address: shownAddress(broker),
+          address: formatAddress(broker),
         })),
       ];
       print(terminal, options, { clusterId, servers }, () => {
@@ -56,7 +56,7 @@ export function define(command: Command, terminal: Terminal): void {
 function rowsOf(broker: ClusterBroker): readonly Row[] {
   const { id: node, servers = [], error } = broker;
   return [
-    { name: "broker", node, state: error === undefined ? "ready" : "unreachable", address: shownAddress(broker) },
+    { name: "broker", node, state: error === undefined ? "ready" : "unreachable", address: formatAddress(broker) },
     ...servers.map(({ name, state, url }) => ({ name, node, state, address: url })),
   ];
 }

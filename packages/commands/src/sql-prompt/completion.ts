@@ -1,5 +1,5 @@
 /** Tab completion: keywords of the language, and names that exist on the server. */
-import { textOfPlain } from "@samsa/values";
+import { printUnquoted } from "@samsa/values";
 import { fieldOf, type SessionState, type SqlService } from "./sql-service.ts";
 
 const firstWords =
@@ -49,8 +49,8 @@ export async function fetchCompletionNames(service: SqlService, state: SessionSt
   const send = async ({ ksql, list, kind, name }: (typeof questions)[number]) => {
     for (const entity of await service.execute(ksql, state, AbortSignal.timeout(timeoutMs)))
       for (const each of itemsOf(entity, list)) {
-        names[kind].add(textOfPlain(fieldOf(each, name) ?? ""));
-        for (const field of itemsOf(each, "fields")) names.columns.add(textOfPlain(fieldOf(field, "name") ?? ""));
+        names[kind].add(printUnquoted(fieldOf(each, name) ?? ""));
+        for (const field of itemsOf(each, "fields")) names.columns.add(printUnquoted(fieldOf(field, "name") ?? ""));
       }
   };
   await Promise.allSettled(questions.map(send));

@@ -8,7 +8,7 @@ import { LineEditor } from "./line-editor.ts";
 import type { Screen } from "./screen.ts";
 import type { SqlService } from "./sql-service.ts";
 import type { SqlSession } from "./sql-session.ts";
-import { StatementReader, type WrittenStatement } from "./statement-reader.ts";
+import { type StatementInput, StatementReader } from "./statement-reader.ts";
 
 const help = `Statements end with a semicolon and may span several lines:\n\n  SHOW STREAMS;  SHOW TABLES;  SHOW TOPICS;  SHOW QUERIES;  SHOW FUNCTIONS;\n  DESCRIBE name;               columns; with EXTENDED also topic, queries and statistics\n  PRINT topic FROM BEGINNING;  the records of a topic\n  SELECT * FROM name EMIT CHANGES LIMIT 10;\n  SET 'auto.offset.reset' = 'earliest';  queries start at the earliest row\n  RUN SCRIPT 'file.sql';       runs the statements in a file\n  SPOOL 'file.txt';            copies all output to a file, until SPOOL OFF;\n\nTab completes words and names. Ctrl-C cancels a query; exit or Ctrl-D leaves the prompt.\n`;
 
@@ -33,7 +33,7 @@ export async function runPrompt({ keyboard, service, session, screen }: Prompt):
       return completionsOf(reader.begun + line, await names);
     },
   });
-  const run = async (statement: WrittenStatement) => {
+  const run = async (statement: StatementInput) => {
     history.add(statement.text);
     try {
       await editor.whileBusy((signal) => session.run(statement, signal));

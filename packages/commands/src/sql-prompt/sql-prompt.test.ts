@@ -6,7 +6,7 @@ import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { callSql, startTestServer, type TestServer, typeSql } from "../testing/call-sql.ts";
+import { callSql, startSqlPrompt, startTestServer, type TestServer } from "../testing/call-sql.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-sql-"));
 process.env.XDG_STATE_HOME = directory;
@@ -149,7 +149,7 @@ test("the SQL prompt reads the password interactively, from a file or from an en
   writeFileSync(file, "se@cret\n");
   assert.equal((await callSql([...args, "--password-file", file])).output, "None.\n");
   assert.match((await callSql([...args, "-p", "wrong"])).stderr, /rejected the user name or password/);
-  const typing = typeSql(args.slice(0, 3));
+  const typing = startSqlPrompt(args.slice(0, 3));
   await typing.until("Password of mia:");
   typing.press("se@cret\r");
   await typing.until("sql> ");
@@ -166,7 +166,7 @@ test("the SQL prompt reads the password interactively, from a file or from an en
 });
 
 test("a pull query on a non-materialized table prints a one-time hint that it reads the whole topic", async () => {
-  const typing = typeSql([server.address]);
+  const typing = startSqlPrompt([server.address]);
   const statement = "SELECT * FROM cities WHERE id = 1;";
   await typing.until("sql> ");
   typing.press(`${statement}\r`);
@@ -197,7 +197,7 @@ test("an unreachable address, or one that is not a SQL server, gets a one-line e
 test("the SQL prompt reads multi-line statements and streams rows; Ctrl-C ends the query, then the prompt", {
   timeout: 20_000,
 }, async () => {
-  const typing = typeSql([server.address], 40);
+  const typing = startSqlPrompt([server.address], 40);
   await typing.until("sql> ");
   assert.match(typing.screen, /^Connected to http:\S+, version 1\.2, service default_\./);
   typing.press("SELECT *\r");
@@ -224,7 +224,7 @@ test("the SQL prompt reads multi-line statements and streams rows; Ctrl-C ends t
 test("pasted lines run one by one at the SQL prompt, and earlier input is recalled from history", {
   timeout: 20_000,
 }, async () => {
-  const typing = typeSql([server.address]);
+  const typing = startSqlPrompt([server.address]);
   await typing.until("sql> ");
   typing.press("show it;\rSELECT *\rFROM t; DESC");
   await typing.until("line 1:1: what is show it;\nsql> SELECT *\n");

@@ -1,6 +1,6 @@
 /** A client for the HTTP API of SQL servers, Samsa's or ksqlDB's: one statement per request, with streamed rows. */
 import { createRealWorld, type HttpStream, readResponse, silentLogger } from "@samsa/env";
-import { parseExactJson, textOfPlain } from "@samsa/values";
+import { parseExactJson, printUnquoted } from "@samsa/values";
 import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 
@@ -78,7 +78,7 @@ export class SqlService {
       for (const line of lines) {
         // Later errors are sent as JSON; no other line begins with a brace.
         const failure = line.startsWith("{") ? fieldOf(objectIn(line), "message") : undefined;
-        if (failure !== undefined) throw new StartError(textOfPlain(failure));
+        if (failure !== undefined) throw new StartError(printUnquoted(failure));
         if (line.trim() !== "") yield line;
       }
   }

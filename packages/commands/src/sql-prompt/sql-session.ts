@@ -13,7 +13,7 @@ import { entityText } from "./results/entity.ts";
 import { showRows } from "./results/rows.ts";
 import type { Screen } from "./screen.ts";
 import { fieldOf, type SessionState, type SqlService } from "./sql-service.ts";
-import { StatementReader, type WrittenStatement } from "./statement-reader.ts";
+import { type StatementInput, StatementReader } from "./statement-reader.ts";
 
 /** The maximum depth of scripts that run scripts, which stops a script that runs itself. */
 const scriptDepthMax = 20;
@@ -45,7 +45,7 @@ export class SqlSession {
   }
 
   /** Resolves when the statement is complete or the signal is aborted. Rejects if the statement fails. */
-  async run({ text, margin }: WrittenStatement, signal: AbortSignal): Promise<void> {
+  async run({ text, margin }: StatementInput, signal: AbortSignal): Promise<void> {
     this.#screen.note(`sql> ${text}\n`);
     try {
       if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);

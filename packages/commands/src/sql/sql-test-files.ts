@@ -8,7 +8,7 @@ import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
 import { loadCustomFunctions } from "./custom-functions.ts";
 
-export interface FileOutcome extends TestOutcome {
+export interface TestFileOutcome extends TestOutcome {
   readonly file: string;
 }
 
@@ -16,13 +16,13 @@ export interface FileOutcome extends TestOutcome {
 export async function runTestFiles(
   paths: readonly string[],
   directory: string | undefined,
-  done: (outcome: FileOutcome) => void,
-): Promise<FileOutcome[]> {
+  done: (outcome: TestFileOutcome) => void,
+): Promise<TestFileOutcome[]> {
   const files = paths.flatMap((path) => filesAt(resolveFromCallerDirectory(path)));
   if (files.length === 0) throw new StartError("No test files found; their names end with .sql.");
   const own = directory === undefined ? [] : await loadCustomFunctions(directory);
   const functions = createFunctionRegistry(createRealWorld({ logger: silentLogger }), own);
-  const outcomes: FileOutcome[] = [];
+  const outcomes: TestFileOutcome[] = [];
   for (const path of files) {
     const file = relative(resolveFromCallerDirectory("."), path);
     for (const test of testsOf(path, file)) {

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import type { FileOutcome } from "./sql-test-files.ts";
+import type { TestFileOutcome } from "./sql-test-files.ts";
 
 interface SqlTestOptions {
   readonly functions?: string;
@@ -30,7 +30,7 @@ export function define(command: Command, terminal: Terminal): void {
   });
 }
 
-function writeOutcome({ name, file, failure, otherMessage }: FileOutcome, terminal: Terminal): void {
+function writeOutcome({ name, file, failure, otherMessage }: TestFileOutcome, terminal: Terminal): void {
   terminal.write(`${failure === undefined ? "✔" : "✖"} ${name}${failure === undefined ? "" : ` (${file})`}\n`);
   const detail =
     failure ??

@@ -1,2 +1,2 @@
-export { linesWithoutControls, shownAddress } from "./readable.ts";
+export { formatAddress, linesWithoutControls } from "./readable.ts";
 export { processTerminal, type Terminal } from "./terminal.ts";

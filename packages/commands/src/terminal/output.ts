@@ -34,7 +34,7 @@ interface Outcome {
 }
 
 /** Replaces a missing part of a result in the output of `--json`. */
-export interface MissingResult {
+export interface PartialResultError {
   readonly error: KafkaError;
 }
 
@@ -53,9 +53,9 @@ export function printErrors(terminal: Terminal, outcomes: readonly Outcome[]): v
 export function successfulOutcomes<Each extends Outcome>(
   terminal: Terminal,
   outcomes: readonly Each[],
-): Exclude<Each, MissingResult>[] {
+): Exclude<Each, PartialResultError>[] {
   printErrors(terminal, outcomes);
-  return outcomes.filter((outcome): outcome is Exclude<Each, MissingResult> => outcome.error === undefined);
+  return outcomes.filter((outcome): outcome is Exclude<Each, PartialResultError> => outcome.error === undefined);
 }
 
 /** Returns an error of the cluster instead of throwing it, so that everything else is still shown. */

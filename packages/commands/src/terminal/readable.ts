@@ -52,6 +52,6 @@ function lengthOf(first: number): number {
 }
 
 /** Formats the address as in a URL. */
-export function shownAddress({ host, port }: { readonly host: string; readonly port: number }): string {
+export function formatAddress({ host, port }: { readonly host: string; readonly port: number }): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
 }

@@ -103,7 +103,7 @@ export interface PromptSession {
 }
 
 /** Runs the command on a terminal of the given width. */
-export function typeSql(args: readonly string[], columns = 80): PromptSession {
+export function startSqlPrompt(args: readonly string[], columns = 80): PromptSession {
   const keys = new PassThrough();
   const screen = Object.assign(new PassThrough({ encoding: "utf8" }), { columns });
   let shown = "";

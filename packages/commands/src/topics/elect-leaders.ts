@@ -8,7 +8,7 @@ import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { readJsonList } from "../cluster-command/json-file.ts";
-import { numbersOf, partitionsOf } from "../cluster-command/partition-names.ts";
+import { parseNumberList, partitionsOf } from "../cluster-command/partition-names.ts";
 import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -61,7 +61,7 @@ export function define(command: Command, terminal: Terminal): void {
 }
 
 function numbers(text: string): readonly number[] {
-  const found = numbersOf(text);
+  const found = parseNumberList(text);
   if (found === undefined) throw new InvalidArgumentError("Expected numbers such as 0,2.");
   return found;
 }

@@ -3,10 +3,10 @@ import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
-import { numbersOf } from "../cluster-command/partition-names.ts";
+import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
 import { logDirectoryLines } from "../kafka-output/topics.ts";
-import { type MissingResult, print, successfulOutcomes } from "../terminal/output.ts";
+import { type PartialResultError, print, successfulOutcomes } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -61,7 +61,7 @@ export function define(command: Command, terminal: Terminal): void {
 
 function brokersOf({ brokerList }: LogDirsOptions): number[] | undefined {
   if (brokerList === undefined) return undefined;
-  const ids = numbersOf(brokerList);
+  const ids = parseNumberList(brokerList);
   if (ids === undefined) throw new StartError(`--broker-list ${brokerList}: expected ids such as 1,2`);
   return ids;
 }
@@ -78,7 +78,7 @@ interface Directory {
 function showDirectories(
   terminal: Terminal,
   directories: readonly Directory[],
-  failed: readonly MissingResult[],
+  failed: readonly PartialResultError[],
   options: LogDirsOptions,
 ): void {
   const rows = directories.map(({ replicas, ...directory }) => ({
@@ -112,7 +112,7 @@ interface Replica {
 function showReplicas(
   terminal: Terminal,
   replicas: readonly Replica[],
-  failed: readonly MissingResult[],
+  failed: readonly PartialResultError[],
   options: LogDirsOptions,
 ): void {
   const sorted = replicas.toSorted((a, b) => b.sizeInBytes - a.sizeInBytes);

@@ -12,7 +12,7 @@ import {
   findServer,
   ServerNotFoundError,
   type ServerOptions,
-  serverAt,
+  serverAtAddress,
   serverKinds,
 } from "../servers/find-server.ts";
 import { CatalogUnreachableError, type TableState, TablesService } from "../tables/tables-service.ts";
@@ -174,7 +174,7 @@ async function findCatalog(options: TableOptions, terminal: Terminal): Promise<F
   } catch (error) {
     if (!(error instanceof ServerNotFoundError)) throw error;
     // Brokers of earlier releases do not report their catalog.
-    if (error.reason === "unknown") return serverAt(search.kind.defaultUrl, search);
+    if (error.reason === "unknown") return serverAtAddress(search.kind.defaultUrl, search);
     terminal.writeMessage(`Cannot check whether the table exists: ${error.message}`);
     return undefined;
   }

@@ -163,7 +163,7 @@ export const sinkSettings = {
 } as const satisfies SettingDefinitions;
 
 /** Settings of the clients that connectors may override. All others are refused, so that nobody relies on them. */
-export const overrides = {
+export const clientOverrideSettings = {
   "consumer.override.group.id": {
     type: "string",
     optional: true,

@@ -7,7 +7,7 @@ import { builtInConnectors } from "../connectors/built-in.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { type ConnectorConfiguration, readConfiguration } from "./connector-configuration.ts";
 import { withoutSecrets } from "./hidden-secrets.ts";
-import { readsDeadLetters, withCreationDefaults } from "./new-connectors.ts";
+import { readsOwnDeadLetterTopic, withCreationDefaults } from "./new-connectors.ts";
 import { Plugins } from "./plugins.ts";
 
 const context = {
@@ -51,7 +51,7 @@ test("topic.creation.default.* accepts only topic configs", async () => {
 test("a new sink that would consume its own dead letter queue is rejected, as is an invalid topics.regex", async () => {
   const letters = { "errors.deadletterqueue.topic.name": "dead", "errors.tolerance": "all" };
   const looping = async (config: StringMap) =>
-    readsDeadLetters((await read(config)).framework).map(({ setting }) => setting);
+    readsOwnDeadLetterTopic((await read(config)).framework).map(({ setting }) => setting);
   assert.deepEqual(await looping({ ...letters, topics: "dead", "errors.tolerance": "none" }), []);
   assert.deepEqual(await looping(letters), []);
   assert.deepEqual(await looping({ ...letters, topics: "orders,dead" }), ["topics"]);

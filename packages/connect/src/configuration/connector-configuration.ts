@@ -1,6 +1,6 @@
 /** A connector's whole configuration: from texts to what its tasks need, with all errors at once. */
 import type { World } from "@samsa/env";
-import { ConnectError, reasonOf } from "../connect-error.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type {
   SettingDefinitions,
   SettingError,
@@ -21,17 +21,17 @@ import {
 } from "../converters/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import type { Transform } from "../transforms/index.ts";
-import { commonSettings, overrides, sinkSettings, sourceSettings } from "./common-settings.ts";
+import { clientOverrideSettings, commonSettings, sinkSettings, sourceSettings } from "./common-settings.ts";
 import { createSecretMasker, type SecretMasker } from "./hidden-secrets.ts";
 import { didYouMean } from "./nearest-name.ts";
 import { newTopicSettings } from "./new-topics.ts";
 import { type ConnectorPlugin, findPlugin, type Plugins } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
-import { recordChain } from "./record-chain.ts";
+import { transformChain } from "./record-chain.ts";
 import { withSamsaDefaults } from "./samsa-defaults.ts";
 import { resolveSecrets, type Secrets } from "./secrets.ts";
 
-const frameworkSettings = { ...commonSettings, ...sourceSettings, ...sinkSettings, ...overrides };
+const frameworkSettings = { ...commonSettings, ...sourceSettings, ...sinkSettings, ...clientOverrideSettings };
 export type FrameworkSettings = Settings<typeof frameworkSettings>;
 
 export interface Converters {
@@ -92,7 +92,7 @@ export async function readConfiguration(
   else if (!framework.errors.some(({ setting }) => setting === "topics.regex"))
     errors.push(...wrongTopics(framework.values));
   errors.push(...wrongNames(deadLetterTopic, framework.values[deadLetterTopic]));
-  const chain = recordChain(framework.values, given, () => world.clock.nowMs());
+  const chain = transformChain(framework.values, given, () => world.clock.nowMs());
   errors.push(...chain.errors);
   const used: Record<string, SettingDefinitions[string]> = {};
   const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];
@@ -124,7 +124,7 @@ export async function readConfiguration(
     ...connector.config,
     ...chain.definitions,
     ...used,
-    ...overrides,
+    ...clientOverrideSettings,
   };
   const others = otherSettings(written, definitions, rules);
   errors.push(...others.errors);
@@ -205,7 +205,7 @@ function converterIn(
     const converter = plugin.create(values, { isKey: setting === "key.converter", world });
     return { ...found, converter, errors };
   } catch (error) {
-    return { ...found, converter: undefined, errors: [{ setting, message: reasonOf(error) }] };
+    return { ...found, converter: undefined, errors: [{ setting, message: messageWithCauses(error) }] };
   }
 }
 

@@ -3,7 +3,7 @@ import type { SettingDefinitions, SettingError } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { commonSettings, sinkSettings, sourceSettings } from "./common-settings.ts";
 import type { ConnectorConfiguration } from "./connector-configuration.ts";
-import { creationDefaults } from "./new-connectors.ts";
+import { newConnectorDefaults } from "./new-connectors.ts";
 import type { Plugins } from "./plugins.ts";
 import { definitionOf, isRequired } from "./read-settings.ts";
 import { samsaDefaults } from "./samsa-defaults.ts";
@@ -59,7 +59,7 @@ export async function describePlugin(plugins: Plugins, written: string): Promise
     ...config,
   });
   const defaults =
-    written === plugin.name ? { ...samsaDefaults(plugin, config, "NAME"), ...creationDefaults(written) } : {};
+    written === plugin.name ? { ...samsaDefaults(plugin, config, "NAME"), ...newConnectorDefaults(written) } : {};
   return described.map((setting) => ({ ...setting, default_value: defaults[setting.name] ?? setting.default_value }));
 }
 

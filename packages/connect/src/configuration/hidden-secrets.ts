@@ -1,6 +1,6 @@
 /** Keeps secrets out of messages, logs and the configurations that users without ALTER get. */
 import type { Logger } from "@samsa/env";
-import { reasonOf } from "../connect-error.ts";
+import { messageWithCauses } from "../connect-error.ts";
 import type { SettingDefinitions } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { definitionOf } from "./read-settings.ts";
@@ -119,7 +119,7 @@ export function maskingLogger(logger: Logger, hide: SecretMasker): Logger {
   const shown = (value: unknown, depth: number): unknown => {
     if (typeof value === "string") return hide(value);
     if (typeof value !== "object" || value === null) return value;
-    if (Error.isError(value)) return hide(reasonOf(value));
+    if (Error.isError(value)) return hide(messageWithCauses(value));
     if (depth === fieldDepthMax) return hidden;
     if (Array.isArray(value)) return value.map((item) => shown(item, depth + 1));
     if (Object.getPrototypeOf(value) !== Object.prototype) return value;

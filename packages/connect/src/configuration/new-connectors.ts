@@ -1,7 +1,7 @@
 /** Defaults and checks that apply only to connectors that are created now, so that stored ones continue unchanged. */
 import type { SettingError } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { patternOf } from "../transforms/patterns.ts";
+import { compilePattern } from "../transforms/patterns.ts";
 import type { FrameworkSettings } from "./connector-configuration.ts";
 
 /** With these, a copy equals its source. The Java classes do not get them. */
@@ -22,23 +22,23 @@ const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
 ]);
 
 /** Returns the defaults that are stored with a new connector's configuration. */
-export function creationDefaults(connectorClass: string | undefined): StringMap {
+export function newConnectorDefaults(connectorClass: string | undefined): StringMap {
   return defaultsByClass.get(connectorClass ?? "") ?? {};
 }
 
 /** `stored`: the configuration that is replaced, if there is one. The defaults that it has got remain. */
 export function withCreationDefaults(config: StringMap, stored: StringMap | undefined): StringMap {
-  const missing = Object.entries(creationDefaults(config["connector.class"])).filter(
+  const missing = Object.entries(newConnectorDefaults(config["connector.class"])).filter(
     ([setting, value]) => config[setting] === undefined && (stored === undefined || stored[setting] === value),
   );
   return { ...config, ...Object.fromEntries(missing) };
 }
 
 /** Kafka refuses a sink that reads its own dead letters (KAFKA-9985). */
-export function readsDeadLetters(framework: FrameworkSettings): SettingError[] {
+export function readsOwnDeadLetterTopic(framework: FrameworkSettings): SettingError[] {
   const { topics, "topics.regex": regex, "errors.deadletterqueue.topic.name": letters } = framework;
   if (framework["errors.tolerance"].toLowerCase() !== "all") return [];
-  if (letters === "" || !(regex === "" ? topics.includes(letters) : patternOf(regex).matches(letters))) return [];
+  if (letters === "" || !(regex === "" ? topics.includes(letters) : compilePattern(regex).matches(letters))) return [];
   const message = `It includes ${letters}, the topic of the connector's own dead letters, which would be read in a loop.`;
   return [{ setting: regex === "" ? "topics" : "topics.regex", message }];
 }

@@ -1,6 +1,6 @@
 /** The transforms of a connector, from the settings `transforms` and `predicates`. */
 
-import { reasonOf } from "../connect-error.ts";
+import { messageWithCauses } from "../connect-error.ts";
 import type { SettingDefinitions, SettingError } from "../connector/index.ts";
 import {
   type ConnectRecord,
@@ -15,7 +15,7 @@ import { didYouMean } from "./nearest-name.ts";
 import { findPlugin } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
 
-export interface RecordChain {
+export interface TransformChain {
   readonly apply: Transform;
   readonly errors: readonly SettingError[];
   /** The settings that belong to the transforms, with their full names. */
@@ -54,11 +54,11 @@ function transformNamed(written: string): Named | undefined {
   return plugin && { plugin, side: side === "Key" ? "key" : "value" };
 }
 
-export function recordChain(
+export function transformChain(
   requested: { readonly transforms: readonly string[]; readonly predicates: readonly string[] },
   given: RawSettings,
   nowMs: () => number,
-): RecordChain {
+): TransformChain {
   const errors: SettingError[] = [];
   const definitions: Record<string, SettingDefinitions[string]> = {};
   const declare = (prefix: string, config: SettingDefinitions) => {
@@ -69,7 +69,7 @@ export function recordChain(
     try {
       return make();
     } catch (error) {
-      errors.push({ setting, message: reasonOf(error) });
+      errors.push({ setting, message: messageWithCauses(error) });
       return undefined;
     }
   };

@@ -39,11 +39,11 @@ export function samsaDefaults(plugin: ConnectorPlugin, definitions: SettingDefin
 }
 
 /** PostgreSQL's names have 63 characters of `a-z0-9_`. */
-export const nameInDatabase = (connector: string): string =>
+export const toPostgresIdentifier = (connector: string): string =>
   `samsa_${connector.toLowerCase().replace(/[^a-z0-9]/g, "_")}`.slice(0, 63);
 
 /** Two connectors cannot read one replication slot. */
 function namesInDatabase(connector: string): StringMap {
-  const name = nameInDatabase(connector);
+  const name = toPostgresIdentifier(connector);
   return { "slot.name": name, "publication.name": name };
 }

@@ -6,7 +6,7 @@ interface Cache<Key, Value> {
 }
 
 /** `compute` must not return undefined. */
-export function cached<Key, Value>(cache: Cache<Key, Value>, key: Key, compute: () => NoInfer<Value>): Value {
+export function memoize<Key, Value>(cache: Cache<Key, Value>, key: Key, compute: () => NoInfer<Value>): Value {
   const known = cache.get(key);
   if (known !== undefined) return known;
   const computed = compute();

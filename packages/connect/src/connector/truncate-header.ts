@@ -4,4 +4,4 @@
 export const truncateHeader = "__samsa.truncate";
 
 /** Marks the truncate record of a table whose topic also has the rows of other tables. */
-export const mergedHeader = "__samsa.merged";
+export const mergedTablesHeader = "__samsa.merged";

@@ -9,7 +9,7 @@ import {
   type Type,
   typeOfConnectName,
 } from "@samsa/values";
-import { cached } from "./cached.ts";
+import { memoize } from "./cached.ts";
 import { logicalNames } from "./logical-names.ts";
 import type { SinkRecord } from "./records.ts";
 import type { Data, Schema } from "./schema.ts";
@@ -50,7 +50,7 @@ const types = new WeakMap<Schema, Type>();
 
 /** The type and encoding of a `Data`'s value. It is the same object for the same schema. */
 export const typeOfSchema = (schema: Schema): Type =>
-  cached(types, schema, () => encodedTypeOf(schema, { decimals: "text" }));
+  memoize(types, schema, () => encodedTypeOf(schema, { decimals: "text" }));
 
 export const typeOfData = ({ schema, logical }: Data): Type | undefined => (schema ? typeOfSchema(schema) : logical);
 
@@ -71,7 +71,7 @@ export interface SinkRecordTypes {
  * The types from the header `samsa.types`, else from the schema, else from `source.columns`. A struct's type may lack
  * fields of its value. Records with the same types get the same objects.
  */
-export function typesOf({ key, value }: Pick<SinkRecord, "key" | "value">): SinkRecordTypes {
+export function sinkRecordTypesOf({ key, value }: Pick<SinkRecord, "key" | "value">): SinkRecordTypes {
   const type = typeOfData(value);
   if (!isEnvelope(value.value)) return { key: typeOfData(key), value: type };
   if (type?.kind === "struct")

@@ -8,9 +8,9 @@ import { test } from "node:test";
 import { type BinlogEvent, EventDecoder } from "./mariadb/binlog/binlog-events.ts";
 import { CommittedTransactions } from "./mariadb/binlog/committed-transactions.ts";
 import { parseStatement } from "./mariadb/binlog/statements.ts";
-import { type BinlogPosition, startingAt } from "./mariadb/position.ts";
+import { type BinlogPosition, initialPosition } from "./mariadb/position.ts";
 import { bulkResults } from "./opensearch/bulk-items.ts";
-import { checkedReplies } from "./redis/redis-replies.ts";
+import { valuesOfReplies } from "./redis/redis-replies.ts";
 
 const { SAMSA_SEED: one, SAMSA_SEEDS: many = 20 } = process.env;
 const seeds = one === undefined ? Array.from({ length: Number(many) }, (_, seed) => seed) : [Number(one)];
@@ -53,7 +53,7 @@ seeded("a reply of Redis that is not the command's success is an error", 100, (p
   const reply = pick(["OK", "QUEUED", null, 1, -1, []]);
   const error = pick([null, new Error("READONLY")]);
   const count = pick([0, 1, 2]);
-  const check = () => checkedReplies([[name, "key"]], Array(count).fill([error, reply]));
+  const check = () => valuesOfReplies([[name, "key"]], Array(count).fill([error, reply]));
   if (count === 1 && error === null && reply === (name === "set" ? "OK" : 1)) check();
   else assert.throws(check);
 });
@@ -104,7 +104,7 @@ seeded("only committed rows are read, with any memory limit and restarts between
     let at = pos - 4;
     return { hasWaiting: false, stop() {}, next: async () => ({ event: log[at++] ?? assert.fail("ended"), bytes: 1 }) };
   };
-  const start = startingAt({ file: "binlog.000001", pos: 4, gtids: "" });
+  const start = initialPosition({ file: "binlog.000001", pos: 4, gtids: "" });
   let reader = new CommittedTransactions(open, start, pick([3, 1000]));
   const read: number[] = [];
   while (reader.position.pos < log.length + 4) {

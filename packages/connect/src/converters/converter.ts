@@ -12,7 +12,7 @@ export interface Converter {
   fromBytes(topic: string, bytes: Buffer | null, header?: RecordOrigin["header"]): Data | Promise<Data>;
 }
 
-export interface ConverterUse {
+export interface ConverterContext {
   readonly isKey: boolean;
   readonly world: World;
 }
@@ -28,7 +28,7 @@ export interface ConverterPlugin {
   readonly doc: string;
   readonly config: SettingDefinitions;
   readonly rules?: SettingRules;
-  readonly create: (config: Settings<SettingDefinitions>, use: ConverterUse) => Converter;
+  readonly create: (config: Settings<SettingDefinitions>, use: ConverterContext) => Converter;
 }
 
 export function converterPlugin<const Definitions extends SettingDefinitions>(plugin: {
@@ -36,7 +36,7 @@ export function converterPlugin<const Definitions extends SettingDefinitions>(pl
   readonly doc: string;
   readonly config: Definitions;
   readonly rules?: SettingRules;
-  readonly create: (config: Settings<Definitions>, use: ConverterUse) => Converter;
+  readonly create: (config: Settings<Definitions>, use: ConverterContext) => Converter;
 }): ConverterPlugin {
   return plugin as unknown as ConverterPlugin;
 }

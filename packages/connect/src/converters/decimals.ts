@@ -8,7 +8,7 @@ import {
   Misfit,
   MisfitError,
   parseDecimal,
-  textOfPlain,
+  printUnquoted,
   twosComplementOf,
 } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
@@ -20,7 +20,7 @@ export function scaleOf({ parameters }: Schema): number {
 }
 
 function decimalOf(value: unknown) {
-  const decimal = parseDecimal(textOfPlain(value));
+  const decimal = parseDecimal(printUnquoted(value));
   if (decimal === undefined) throw new MisfitError(new Misfit(value, "is not a decimal"));
   return decimal;
 }

@@ -1,6 +1,6 @@
 /** JSON, with the schema in each record or without schemas. */
 import { isPlainObject, parseLosslessJson, printJson } from "@samsa/values";
-import { cached } from "../connector/cached.ts";
+import { memoize } from "../connector/cached.ts";
 import type { Data } from "../connector/index.ts";
 import { type Converter, converterPlugin } from "./converter.ts";
 import { jsonDecoder, schemaOfJson, schemaText } from "./json-schemas.ts";
@@ -60,7 +60,7 @@ export class JsonConverter implements Converter {
     }
     if (schema === null) return { value: payload };
     if (this.#readers.size > schemasMax) this.#readers.clear();
-    return cached(this.#readers, textOfSchema(schema), () => this.#readerOf(schema))(payload);
+    return memoize(this.#readers, textOfSchema(schema), () => this.#readerOf(schema))(payload);
   }
 
   #readerOf(json: unknown): Reader {

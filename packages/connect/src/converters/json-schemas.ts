@@ -1,16 +1,16 @@
 /** The schemas that JsonConverter writes into records, and the values that it reads with them. */
-import { isExactNumber, isPlainObject, textOfPlain } from "@samsa/values";
-import { cached } from "../connector/cached.ts";
+import { isExactNumber, isPlainObject, printUnquoted } from "@samsa/values";
+import { memoize } from "../connector/cached.ts";
 import type { Schema, SchemaField } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
 import { decimalAtScale, decimalOfBytes, scaleOf } from "./decimals.ts";
 import { toJsonValue } from "./json-values.ts";
-import { bytesIn, entriesIn, listMapper, structMapper, type ValueMapper } from "./value-changes.ts";
+import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "./value-changes.ts";
 
 const schemaTexts = new WeakMap<Schema, string>();
 
 export const schemaText = (schema: Schema): string =>
-  cached(schemaTexts, schema, () => JSON.stringify(schemaJson(schema)));
+  memoize(schemaTexts, schema, () => JSON.stringify(schemaJson(schema)));
 
 /** The names are in the order in which Connect writes them. */
 function schemaJson(schema: Schema, field?: string): Record<string, unknown> {
@@ -36,7 +36,7 @@ const depthMax = 100;
 /** Throws if the schema is invalid. Its defaults are decoded, and a record cannot set `logical`. */
 export function schemaOfJson(json: unknown, depth = 0): Schema {
   const { logical: _, fields, items, keys, values, default: given, ...rest } = isPlainObject(json) ? json : {};
-  if (!types.has(rest.type)) throw new Error(`The schema has the type ${textOfPlain(rest.type).slice(0, 100)}.`);
+  if (!types.has(rest.type)) throw new Error(`The schema has the type ${printUnquoted(rest.type).slice(0, 100)}.`);
   if (depth > depthMax) throw new Error(`The schema has more than ${depthMax} levels.`);
   if (rest.type === "struct" && !Array.isArray(fields)) throw new Error("The schema has a struct without fields.");
   const member = (each: unknown): Schema => schemaOfJson(each, depth + 1);
@@ -70,24 +70,24 @@ function presentDecoder(schema: Schema, replacesNull: boolean): ValueMapper {
   if (schema.name === logicalNames.decimal) {
     const scale = scaleOf(schema);
     return (value) =>
-      typeof value === "string" ? decimalOfBytes(bytesIn(value), scale) : decimalAtScale(value, scale);
+      typeof value === "string" ? decimalOfBytes(toBytes(value), scale) : decimalAtScale(value, scale);
   }
   switch (schema.type) {
     case "bytes":
-      return bytesIn;
+      return toBytes;
     case "float":
     case "double":
       return (value) =>
         specialFloats.has(value) || typeof value === "bigint" || isExactNumber(value)
-          ? Number(textOfPlain(value))
+          ? Number(printUnquoted(value))
           : value;
     case "array":
       return listMapper(jsonDecoder(schema.items, replacesNull));
     case "map": {
       const change = jsonDecoder(schema.values, replacesNull);
-      const keyOf = schema.keys?.name === logicalNames.decimal ? jsonDecoder(schema.keys, false) : textOfPlain;
+      const keyOf = schema.keys?.name === logicalNames.decimal ? jsonDecoder(schema.keys, false) : printUnquoted;
       return (value) => {
-        const entries = Array.isArray(value) ? (value as [unknown, unknown][]) : entriesIn(value);
+        const entries = Array.isArray(value) ? (value as [unknown, unknown][]) : mapEntriesOf(value);
         return Object.fromEntries(entries.map(([key, each]) => [keyOf(key), change(each)]));
       };
     }

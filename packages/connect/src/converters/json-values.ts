@@ -11,11 +11,11 @@ import {
   setField,
   shortestFloat32,
 } from "@samsa/values";
-import { cached } from "../connector/cached.ts";
+import { memoize } from "../connector/cached.ts";
 import type { Schema } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
 import { decimalNumber, decimalToBytes, scaleOf } from "./decimals.ts";
-import { entriesIn, listMapper, misfit, structMapper, timeMapper, type ValueMapper } from "./value-changes.ts";
+import { listMapper, mapEntriesOf, misfitError, structMapper, timeMapper, type ValueMapper } from "./value-changes.ts";
 
 export type DecimalFormat = "BASE64" | "NUMERIC";
 
@@ -44,7 +44,7 @@ export function toJsonValue(
 ): unknown {
   if (schema === undefined) return withoutSchema(value);
   const compiled = encoders[decimals][replacesNull ? 1 : 0];
-  return cached(compiled, schema, () => encoderOf(schema, { decimals, replacesNull }))(value);
+  return memoize(compiled, schema, () => encoderOf(schema, { decimals, replacesNull }))(value);
 }
 
 /** JSON has no NaN and Infinity. Kafka Connect writes them as strings, too. */
@@ -63,13 +63,13 @@ function withoutSchema(value: unknown, depth = 0): unknown {
   const inner = (member: unknown): unknown => withoutSchema(member, depth + 1);
   if (Array.isArray(value)) return value.map(inner);
   if ("toJSON" in value && typeof value.toJSON === "function")
-    return inner(value.toJSON() ?? misfit(String(value), "cannot be written as JSON"));
+    return inner(value.toJSON() ?? misfitError(String(value), "cannot be written as JSON"));
   const isObject = isMap(value)
     ? [...value.keys()].every((key) => typeof key === "string")
     : !(Symbol.iterator in value);
   if (!isObject) return Array.from(value as Iterable<unknown>, inner);
   const object: Record<string, unknown> = {};
-  for (const [name, member] of entriesIn(value)) setField(object, name as string, inner(member));
+  for (const [name, member] of mapEntriesOf(value)) setField(object, name as string, inner(member));
   return object;
 }
 
@@ -83,7 +83,7 @@ function encoderOf(schema: Schema | undefined, rules: WritingRules): ValueMapper
     if (defaultValue !== null && isReplaced) return change(defaultValue);
     return schema.optional === true
       ? null
-      : misfit(null, `is not allowed for a required ${schema.name ?? schema.type}`);
+      : misfitError(null, `is not allowed for a required ${schema.name ?? schema.type}`);
   };
 }
 
@@ -117,11 +117,11 @@ function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
 function mapEncoderOf({ keys = { type: "string" }, values }: Schema, rules: WritingRules): ValueMapper {
   const change = encoderOf(values, rules);
   if (keys.type === "string")
-    return (value) => Object.fromEntries(entriesIn(value).map(([name, each]) => [name, change(each)]));
+    return (value) => Object.fromEntries(mapEntriesOf(value).map(([name, each]) => [name, change(each)]));
   const encodeKey = encoderOf(keys, rules);
   const keyOf = (key: unknown): unknown => {
     if (typeof key !== "string" || keys.name === logicalNames.decimal) return encodeKey(key);
     return keys.type === "bytes" ? key : withoutSchema(parseLosslessJson(key));
   };
-  return (value) => entriesIn(value).map(([key, each]) => [keyOf(key), change(each)]);
+  return (value) => mapEntriesOf(value).map(([key, each]) => [keyOf(key), change(each)]);
 }

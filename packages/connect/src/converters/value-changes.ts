@@ -15,7 +15,7 @@ import type { Schema } from "../connector/index.ts";
 
 export type ValueMapper = (value: unknown) => unknown;
 
-export function misfit(value: unknown, reason: string): never {
+export function misfitError(value: unknown, reason: string): never {
   throw new MisfitError(new Misfit(value, reason));
 }
 
@@ -24,7 +24,7 @@ const within = (error: unknown, step: string | number): unknown =>
 
 export function listMapper(change: ValueMapper): ValueMapper {
   return (value) => {
-    if (!Array.isArray(value)) return misfit(value, "is not a list");
+    if (!Array.isArray(value)) return misfitError(value, "is not a list");
     const items: unknown[] = [];
     try {
       for (const item of value) items.push(change(item));
@@ -46,7 +46,7 @@ export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
   // Other names are read directly, so that the getters of a class work.
   const steps = fields.map(({ from, to = from, change }) => ({ from, to, change, isInherited: from in {} }));
   return (value) => {
-    if (typeof value !== "object" || Array.isArray(value)) return misfit(value, "is not an object");
+    if (typeof value !== "object" || Array.isArray(value)) return misfitError(value, "is not an object");
     const given = (isMap(value) ? Object.fromEntries(value) : value) as PlainObject;
     const changed: Record<string, unknown> = {};
     for (const { from, to, change, isInherited } of steps) {
@@ -60,15 +60,15 @@ export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
   };
 }
 
-export function entriesIn(value: unknown): (readonly [unknown, unknown])[] {
+export function mapEntriesOf(value: unknown): (readonly [unknown, unknown])[] {
   if (isMap(value)) return [...value];
-  return typeof value === "object" && value !== null ? Object.entries(value) : misfit(value, "is not a map");
+  return typeof value === "object" && value !== null ? Object.entries(value) : misfitError(value, "is not a map");
 }
 
 /** JSON has bytes in base64. */
-export function bytesIn(value: unknown): Buffer {
+export function toBytes(value: unknown): Buffer {
   if (ArrayBuffer.isView(value)) return bufferOf(value);
-  return (typeof value === "string" ? bytesOfText(value, "base64") : undefined) ?? misfit(value, "is not base64");
+  return (typeof value === "string" ? bytesOfText(value, "base64") : undefined) ?? misfitError(value, "is not base64");
 }
 
 const dayMs = 86_400_000;
@@ -82,10 +82,10 @@ export function timeMapper({ type, name }: Schema): ValueMapper {
   return (value) => {
     if (!isDate(value)) return value;
     const ms = Number(value);
-    if (Number.isNaN(ms)) return misfit(String(value), "is not a time");
+    if (Number.isNaN(ms)) return misfitError(String(value), "is not a time");
     if (type === "string") return value.toJSON();
-    if (named?.kind === "date") return ms % dayMs === 0 ? ms / dayMs : misfit(value, "is not midnight in UTC");
-    if (named === undefined || !("digits" in named)) return misfit(value, `does not fit ${type}`);
+    if (named?.kind === "date") return ms % dayMs === 0 ? ms / dayMs : misfitError(value, "is not midnight in UTC");
+    if (named === undefined || !("digits" in named)) return misfitError(value, `does not fit ${type}`);
     return multiplyAdd(ms, 10 ** (named.digits - 3), 0);
   };
 }

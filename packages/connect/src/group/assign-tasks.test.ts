@@ -2,18 +2,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { assignTasks, type TaskClaims, type TaskNumbers } from "./assign-tasks.ts";
+import { assignTasks, type OwnedTasks, type TaskNumbersByConnector } from "./assign-tasks.ts";
 
-type Shares = ReadonlyMap<string, TaskNumbers>;
+type Shares = ReadonlyMap<string, TaskNumbersByConnector>;
 
-const newcomer: TaskClaims = { round: 0, tasks: new Map() };
+const newcomer: OwnedTasks = { round: 0, tasks: new Map() };
 
-function sizeOf(tasks: TaskNumbers | undefined): number {
+function sizeOf(tasks: TaskNumbersByConnector | undefined): number {
   return [...(tasks?.values() ?? [])].reduce((sum, numbers) => sum + numbers.length, 0);
 }
 
 /** Shares out until nothing moves. Each worker stops what it has lost in between. */
-function settle(workers: ReadonlyMap<string, TaskClaims>, counts: ReadonlyMap<string, number>): Shares {
+function settle(workers: ReadonlyMap<string, OwnedTasks>, counts: ReadonlyMap<string, number>): Shares {
   const all = [...counts.values()].reduce((sum, count) => sum + count, 0);
   let shares = assignTasks(workers, counts);
   let round = Math.max(...Array.from(workers.values(), (claims) => claims.round)) + 1;
@@ -24,7 +24,7 @@ function settle(workers: ReadonlyMap<string, TaskClaims>, counts: ReadonlyMap<st
   return shares;
 }
 
-function claimsOf(shares: Shares, round: number): Map<string, TaskClaims> {
+function claimsOf(shares: Shares, round: number): Map<string, OwnedTasks> {
   return new Map(Array.from(shares, ([id, tasks]) => [id, { round, tasks }]));
 }
 

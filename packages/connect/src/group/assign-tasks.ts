@@ -4,13 +4,13 @@
  */
 
 /** Task numbers by connector. */
-export type TaskNumbers = ReadonlyMap<string, readonly number[]>;
+export type TaskNumbersByConnector = ReadonlyMap<string, readonly number[]>;
 
-export interface TaskClaims {
+export interface OwnedTasks {
   /** The number of the last assignment that the worker knows. The latest claim to a task counts. */
   readonly round: number;
   /** The tasks that it has, including those that are still stopping. */
-  readonly tasks: TaskNumbers;
+  readonly tasks: TaskNumbersByConnector;
 }
 
 interface Task {
@@ -47,9 +47,9 @@ class Share {
 
 /** `counts`: the number of tasks of each connector. Returns the tasks of each worker, by its id. */
 export function assignTasks(
-  workers: ReadonlyMap<string, TaskClaims>,
+  workers: ReadonlyMap<string, OwnedTasks>,
   counts: ReadonlyMap<string, number>,
-): ReadonlyMap<string, TaskNumbers> {
+): ReadonlyMap<string, TaskNumbersByConnector> {
   const shares = Array.from(workers.keys(), (id) => new Share(id));
   const free = keepClaimed(shares, workers, counts);
   const all = [...counts.values()].reduce((sum, count) => sum + count, 0);
@@ -70,7 +70,7 @@ export function assignTasks(
 /** Returns the tasks that no worker has. */
 function keepClaimed(
   shares: readonly Share[],
-  workers: ReadonlyMap<string, TaskClaims>,
+  workers: ReadonlyMap<string, OwnedTasks>,
   counts: ReadonlyMap<string, number>,
 ): readonly Task[] {
   const claimed = new Map<string, { readonly id: string; readonly round: number }>();
@@ -95,7 +95,7 @@ function keyOf({ connector, task }: Task): string {
   return `${task} ${connector}`;
 }
 
-function numbersOf(tasks: readonly Task[]): TaskNumbers {
+function numbersOf(tasks: readonly Task[]): TaskNumbersByConnector {
   const ofConnectors = Map.groupBy(tasks, ({ connector }) => connector);
   return new Map(Array.from(ofConnectors, ([connector, own]) => [connector, own.map(({ task }) => task)]));
 }

@@ -1,6 +1,6 @@
 /** What workers tell the leader of their group when they join, and what they get from it: JSON. */
 import { asJsonObject, type JsonObject, parseObject } from "../storage/json-objects.ts";
-import type { TaskClaims, TaskNumbers } from "./assign-tasks.ts";
+import type { OwnedTasks, TaskNumbersByConnector } from "./assign-tasks.ts";
 
 export interface WorkerAddress {
   /** As the states of tasks name the worker: `connect-1:8083`. */
@@ -9,7 +9,7 @@ export interface WorkerAddress {
   readonly url: string;
 }
 
-export interface JoiningWorker extends WorkerAddress, TaskClaims {
+export interface WorkerJoinMetadata extends WorkerAddress, OwnedTasks {
   /** A different number lets the group assign anew. */
   readonly changes: number;
 }
@@ -18,13 +18,13 @@ export interface Assignment {
   readonly round: number;
   readonly leader: WorkerAddress;
   readonly workers: readonly WorkerAddress[];
-  readonly tasks: TaskNumbers;
+  readonly tasks: TaskNumbersByConnector;
 }
 
 const version = 1;
 const none: WorkerAddress = { workerId: "", url: "" };
 
-export function encodeJoining({ tasks, workerId, ...rest }: JoiningWorker): Buffer {
+export function encodeJoinMetadata({ tasks, workerId, ...rest }: WorkerJoinMetadata): Buffer {
   return encode({ worker_id: workerId, ...rest, tasks });
 }
 
@@ -33,7 +33,7 @@ export function encodeAssignment({ leader, workers, ...rest }: Assignment): Buff
 }
 
 /** Whatever cannot be read counts as missing: the worker then has no tasks. */
-export function decodeJoining(bytes: Buffer): JoiningWorker {
+export function decodeJoinMetadata(bytes: Buffer): WorkerJoinMetadata {
   const value = decode(bytes);
   return { ...addressIn(value), round: numberIn(value.round), changes: numberIn(value.changes), tasks: tasksIn(value) };
 }
@@ -49,7 +49,10 @@ export function decodeAssignment(bytes: Buffer): Assignment {
   };
 }
 
-function encode({ tasks, ...rest }: { readonly tasks: TaskNumbers } & Readonly<Record<string, unknown>>): Buffer {
+function encode({
+  tasks,
+  ...rest
+}: { readonly tasks: TaskNumbersByConnector } & Readonly<Record<string, unknown>>): Buffer {
   return Buffer.from(JSON.stringify({ version, ...rest, tasks: Object.fromEntries(tasks) }));
 }
 
@@ -73,7 +76,7 @@ function numberIn(value: unknown): number {
   return Number.isSafeInteger(value) ? Number(value) : 0;
 }
 
-function tasksIn({ tasks }: JsonObject): TaskNumbers {
+function tasksIn({ tasks }: JsonObject): TaskNumbersByConnector {
   return new Map(
     Object.entries(asJsonObject(tasks)).map(([connector, numbers]) => [
       connector,

@@ -7,14 +7,14 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { GroupMember } from "@samsa/client/internals";
 import { type Logger, sleep } from "@samsa/env";
-import { ConnectError, reasonOf } from "../connect-error.ts";
-import { assignTasks, type TaskNumbers } from "./assign-tasks.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
+import { assignTasks, type TaskNumbersByConnector } from "./assign-tasks.ts";
 import {
   type Assignment,
   decodeAssignment,
-  decodeJoining,
+  decodeJoinMetadata,
   encodeAssignment,
-  encodeJoining,
+  encodeJoinMetadata,
   type WorkerAddress,
 } from "./group-messages.ts";
 
@@ -35,7 +35,7 @@ export interface WorkerGroupOptions {
   /** The number of tasks of each connector. */
   readonly counts: () => ReadonlyMap<string, number>;
   /** The tasks that run here, including those that are still stopping. */
-  readonly running: () => TaskNumbers;
+  readonly running: () => TaskNumbersByConnector;
   /** Called after each assignment. */
   readonly assigned: () => void;
 }
@@ -123,7 +123,7 @@ export class WorkerGroup {
     const { groupId, sessionTimeoutMs } = this.#options;
     const metadata = (): Buffer => {
       const { round = 0 } = this.#assignment ?? {};
-      return encodeJoining({ ...own, round, changes: this.#changes, tasks: this.#claimed() });
+      return encodeJoinMetadata({ ...own, round, changes: this.#changes, tasks: this.#claimed() });
     };
     this.#member = this.#kafka.groupMember({
       groupId,
@@ -194,7 +194,7 @@ export class WorkerGroup {
     return sleep(this.#kafka.cluster.world.clock, delayMs);
   }
 
-  #claimed(): TaskNumbers {
+  #claimed(): TaskNumbersByConnector {
     const running = this.#options.running();
     const connectors = new Set([...(this.#assignment?.tasks.keys() ?? []), ...running.keys()]);
     return new Map(
@@ -204,7 +204,7 @@ export class WorkerGroup {
 
   #assign(members: ReadonlyMap<string, Buffer>, own: WorkerAddress): ReadonlyMap<string, Buffer> {
     this.#hasAssigned = true;
-    const workers = new Map(Array.from(members, ([id, metadata]) => [id, decodeJoining(metadata)]));
+    const workers = new Map(Array.from(members, ([id, metadata]) => [id, decodeJoinMetadata(metadata)]));
     const shares = assignTasks(workers, this.#options.counts());
     const rounds = Array.from(workers.values(), ({ round }) => round);
     const addresses = Array.from(workers.values(), ({ workerId, url }) => ({ workerId, url }));
@@ -226,7 +226,7 @@ export class WorkerGroup {
     const isForeign = KafkaError.is(error) && error.code === "INCONSISTENT_GROUP_PROTOCOL";
     const problem = isForeign
       ? foreignWorkers(groupId)
-      : `This worker cannot join the group ${groupId}, so it gets no tasks: ${reasonOf(error)}`;
+      : `This worker cannot join the group ${groupId}, so it gets no tasks: ${messageWithCauses(error)}`;
     // It is tried again every few seconds.
     if (problem !== this.#problem) this.#logger.error(problem);
     this.#problem = problem;

@@ -16,7 +16,7 @@ export interface ConfigurationWriterOptions {
   readonly caughtUp: () => Promise<void>;
 }
 
-export type Write = (records: readonly RecordToStore[]) => Promise<void>;
+export type ConfigRecordWriter = (records: readonly RecordToStore[]) => Promise<void>;
 
 /** Clients wait for the response. */
 const storingMsMax = 20_000;
@@ -50,7 +50,7 @@ export class ConfigurationWriter {
    * Changes are decided one after the other, and a change again if another leader has written in between. What `write`
    * gets is replayed when it resolves.
    */
-  async change<Result>(decide: (write: Write) => Promise<Result>): Promise<Result> {
+  async change<Result>(decide: (write: ConfigRecordWriter) => Promise<Result>): Promise<Result> {
     // All that come during an election wait for it together.
     await this.#options.requireLeader();
     const turn = this.#last.then(() => this.#execute(decide));
@@ -58,7 +58,7 @@ export class ConfigurationWriter {
     return turn;
   }
 
-  async #execute<Result>(decide: (write: Write) => Promise<Result>): Promise<Result> {
+  async #execute<Result>(decide: (write: ConfigRecordWriter) => Promise<Result>): Promise<Result> {
     for (let tries = 1; ; tries++) {
       await this.#options.requireLeader();
       try {

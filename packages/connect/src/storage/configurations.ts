@@ -166,7 +166,7 @@ export function connectorRecord(name: string, config: StringMap | undefined): Re
 }
 
 /** Workers before Kafka 3.5 do not know STOPPED, and pause such a connector. */
-export function targetRecord(name: string, target: TargetState | undefined): RecordToStore {
+export function targetStateRecord(name: string, target: TargetState | undefined): RecordToStore {
   const state = target === "STOPPED" ? "PAUSED" : target;
   return { key: `target-state-${name}`, value: target && { state, "state.v2": target } };
 }
@@ -183,7 +183,7 @@ export function fencingRecord(name: string, tasks: number): RecordToStore {
   return { key: `tasks-fencing-${name}`, value: { tasks } };
 }
 
-export function levelRecord(logger: string, level: string): RecordToStore {
+export function logLevelRecord(logger: string, level: string): RecordToStore {
   return { key: `logger-cluster-${logger}`, value: { level } };
 }
 

@@ -2,8 +2,16 @@
 import type { RecordToStore } from "./configurations.ts";
 import { asJsonObject, parseObject } from "./json-objects.ts";
 
-export const states = ["UNASSIGNED", "RUNNING", "PAUSED", "STOPPED", "FAILED", "RESTARTING", "DESTROYED"] as const;
-export type State = (typeof states)[number];
+export const connectorStates = [
+  "UNASSIGNED",
+  "RUNNING",
+  "PAUSED",
+  "STOPPED",
+  "FAILED",
+  "RESTARTING",
+  "DESTROYED",
+] as const;
+export type State = (typeof connectorStates)[number];
 
 export interface Status {
   readonly state: State;
@@ -83,7 +91,7 @@ export class Statuses {
 function statusIn(value: unknown): Status {
   const { state, trace, worker_id: workerId, version } = asJsonObject(value);
   return {
-    state: states.find((each) => each === state) ?? "UNASSIGNED",
+    state: connectorStates.find((each) => each === state) ?? "UNASSIGNED",
     trace: typeof trace === "string" ? trace : undefined,
     workerId: String(workerId ?? ""),
     version: typeof version === "string" ? version : undefined,

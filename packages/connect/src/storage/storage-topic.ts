@@ -2,7 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import { kafkaReplaySource, ReplayedTopic } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
-import { ConnectError, reasonOf } from "../connect-error.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
 
 export interface TopicSettings {
   readonly name: string;
@@ -36,7 +36,7 @@ export function storageTopic(kafka: Kafka, logger: Logger, settings: TopicSettin
       try {
         state.replay(key, value ?? undefined, partition);
       } catch (error) {
-        logger.warn(`The record ${key.slice(0, 200)} of ${name} is ignored: ${reasonOf(error)}`);
+        logger.warn(`The record ${key.slice(0, 200)} of ${name} is ignored: ${messageWithCauses(error)}`);
       }
     },
     onFailure: { clear: (replayed) => state.clear(replayed) },

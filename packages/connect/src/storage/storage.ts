@@ -2,9 +2,9 @@
 import type { Kafka, Producer } from "@samsa/client";
 import type { ReplayedTopic } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
-import { reasonOf } from "../connect-error.ts";
+import { messageWithCauses } from "../connect-error.ts";
 import type { SourceStorage } from "../tasks/source-task.ts";
-import { ConfigurationWriter, type Write } from "./configuration-writer.ts";
+import { type ConfigRecordWriter, ConfigurationWriter } from "./configuration-writer.ts";
 import { type ConfigurationEvents, Configurations, type RecordToStore } from "./configurations.ts";
 import { Offsets } from "./offsets.ts";
 import { type Status, Statuses } from "./statuses.ts";
@@ -59,7 +59,7 @@ export class Storage {
   }
 
   /** Changes configurations. They are decided one after the other. */
-  configure<Result>(decide: (write: Write) => Promise<Result>): Promise<Result> {
+  configure<Result>(decide: (write: ConfigRecordWriter) => Promise<Result>): Promise<Result> {
     return this.#writer.change(decide);
   }
 
@@ -76,7 +76,7 @@ export class Storage {
   /** For states that nobody waits for. */
   notice(records: readonly RecordToStore[]): void {
     this.#store(this.#statusesTopic, records).catch((error: unknown) =>
-      this.#logger.warn(`A status could not be stored: ${reasonOf(error)}`),
+      this.#logger.warn(`A status could not be stored: ${messageWithCauses(error)}`),
     );
   }
 
@@ -91,7 +91,7 @@ export class Storage {
   }
 
   async close(): Promise<void> {
-    await this.#producer.close().catch((error: unknown) => this.#logger.warn(reasonOf(error)));
+    await this.#producer.close().catch((error: unknown) => this.#logger.warn(messageWithCauses(error)));
     for (const topic of [this.#configsTopic, this.#offsetsTopic, this.#statusesTopic]) topic.close();
   }
 

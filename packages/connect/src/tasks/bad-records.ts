@@ -1,7 +1,7 @@
 /** What happens to a record that cannot be processed: the task stops, or the record is left out, with a dead letter. */
-import { reasonOf } from "../connect-error.ts";
+import { messageWithCauses } from "../connect-error.ts";
 import { ConverterUnavailableError } from "../converters/index.ts";
-import type { RecordForTopic } from "./send-records.ts";
+import type { RoutedRecord } from "./send-records.ts";
 import { type TaskContext, TaskStopped } from "./task-context.ts";
 
 /** Connect's names for where a record has failed. */
@@ -29,7 +29,7 @@ export interface BadRecord {
 const prefix = "__connect.errors.";
 
 /** For a letter that its topic refuses, too: it says only what it is about. Throws the refusal if it does so already. */
-export function withoutData({ topic, record }: RecordForTopic, refusal: Error): RecordForTopic {
+export function deadLetterWithoutPayload({ topic, record }: RoutedRecord, refusal: Error): RoutedRecord {
   if (record.key === null && record.value === null) throw refusal;
   const headers = Array.isArray(record.headers) ? record.headers.filter(({ key }) => key.startsWith(prefix)) : [];
   return { topic, record: { ...record, key: null, value: null, headers } };
@@ -46,12 +46,12 @@ export class BadRecords {
    * Returns the dead letter, if the connector wants one. Throws TaskStopped if bad records are not tolerated, and the
    * error itself if it is an outage.
    */
-  refuse(record: BadRecord, stage: Stage, error: unknown): RecordForTopic | undefined {
+  refuse(record: BadRecord, stage: Stage, error: unknown): RoutedRecord | undefined {
     if (error instanceof ConverterUnavailableError) throw error;
     const { configuration, logger, counts } = this.#context;
     const { framework, hide } = configuration;
     const { topic, partition, offset } = record;
-    const reason = hide(reasonOf(error));
+    const reason = hide(messageWithCauses(error));
     const isTolerated = framework["errors.tolerance"].toLowerCase() === "all";
     const deadLetterTopic = framework["errors.deadletterqueue.topic.name"];
     if (record.onRefused !== undefined && !(isTolerated && deadLetterTopic !== "")) {

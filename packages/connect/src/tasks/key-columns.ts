@@ -1,6 +1,6 @@
 /** The columns of a key whose bytes are one bare value or have a window, as in the results of SQL queries. */
 import { type Field, isPlainObject, parseExactJson, type RecordTypes, type StructType, type Type } from "@samsa/values";
-import { cached } from "../connector/cached.ts";
+import { memoize } from "../connector/cached.ts";
 import type { Data } from "../connector/index.ts";
 
 /** In the order of their bytes, each a long of milliseconds. */
@@ -24,7 +24,7 @@ export function keyColumnsOf(bytes: Buffer | null, converted: Data, types: Recor
   const fields = isBare ? { [first.name]: plain } : plain;
   if (plain === undefined || !isPlainObject(fields) || (!isBare && window === undefined)) return undefined;
   const times = bounds.map((name, index) => [name, Number(bytes.readBigInt64BE(end + index * longBytes))]);
-  const logical = cached(columnTypes, types, (): StructType => {
+  const logical = memoize(columnTypes, types, (): StructType => {
     const added = bounds.map((name): Field => ({ name, type: windowBound }));
     return { kind: "struct", fields: [...type.fields, ...added] };
   });

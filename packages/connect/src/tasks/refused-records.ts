@@ -1,6 +1,6 @@
 /** Finds the records that Kafka refuses because of their data, such as those that are larger than their topic allows. */
 import { KafkaError, type Producer } from "@samsa/client";
-import { type RecordForTopic, sendRecords } from "./send-records.ts";
+import { type RoutedRecord, sendRecords } from "./send-records.ts";
 
 type Bytes = Uint8Array | null;
 
@@ -15,7 +15,7 @@ const refusals: ReadonlySet<string> = new Set([
   "RECORD_LIST_TOO_LARGE",
 ]);
 
-export function isRefusal(error: unknown): error is KafkaError {
+export function isRecordRejectedError(error: unknown): error is KafkaError {
   return KafkaError.is(error) && refusals.has(error.code) && !error.retriable;
 }
 
@@ -24,7 +24,7 @@ export function isTooLarge({ code }: KafkaError): boolean {
 }
 
 /** Tries ever smaller parts, in transactions that are aborted. Rejects if something else than the data is wrong. */
-export async function findRejectedRecords<Sent extends RecordForTopic>(
+export async function findRejectedRecords<Sent extends RoutedRecord>(
   producer: Producer<Bytes, Bytes>,
   records: readonly Sent[],
 ): Promise<ReadonlyMap<Sent, KafkaError>> {
@@ -41,7 +41,7 @@ export async function findRejectedRecords<Sent extends RecordForTopic>(
 
 async function refusalOf(
   producer: Producer<Bytes, Bytes>,
-  records: readonly RecordForTopic[],
+  records: readonly RoutedRecord[],
 ): Promise<KafkaError | undefined> {
   const triedOnly = new Error("The transaction was only a trial.");
   try {
@@ -51,7 +51,7 @@ async function refusalOf(
     });
   } catch (error) {
     if (error === triedOnly) return undefined;
-    if (isRefusal(error)) return error;
+    if (isRecordRejectedError(error)) return error;
     throw error;
   }
   return undefined;

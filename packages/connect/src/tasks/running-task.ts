@@ -1,7 +1,7 @@
 /** Keeps a task running: after a failure it starts again by itself, later and later, for as long as the failure lasts. */
 import { KafkaError } from "@samsa/client";
 import { backoffMs, type Clock, sleep, type Timer } from "@samsa/env";
-import { reasonOf } from "../connect-error.ts";
+import { messageWithCauses } from "../connect-error.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { State } from "../storage/statuses.ts";
 import { stopTimeoutMs, type TaskProgress, TaskStopped, whenAborted } from "./task-context.ts";
@@ -136,5 +136,5 @@ function isFinal(error: unknown): boolean {
 function traceOf(error: unknown): string {
   if (KafkaError.is(error) && fenced.has(error.code))
     return `Another worker has run this task, too, and has fenced this one: ${error.message}`;
-  return reasonOf(error);
+  return messageWithCauses(error);
 }

@@ -3,7 +3,7 @@ import type { RecordToSend, Transaction } from "@samsa/client";
 
 type Bytes = Uint8Array | null;
 
-export interface RecordForTopic {
+export interface RoutedRecord {
   readonly topic: string;
   readonly record: RecordToSend<Bytes, Bytes>;
 }
@@ -13,7 +13,7 @@ const unacknowledgedBytesMax = 8 * 1024 * 1024;
 /** The framing of a record in a batch, at most. */
 const overheadBytes = 32;
 
-export function recordBytes({ key, value, headers }: RecordForTopic["record"]): number {
+export function recordBytes({ key, value, headers }: RoutedRecord["record"]): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0);
   if (Array.isArray(headers)) for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0);
   return bytes;
@@ -22,7 +22,7 @@ export function recordBytes({ key, value, headers }: RecordForTopic["record"]): 
 /** Resolves with the offsets of the records when all are acknowledged. */
 export async function sendRecords(
   transaction: Transaction<Bytes, Bytes>,
-  records: readonly RecordForTopic[],
+  records: readonly RoutedRecord[],
 ): Promise<readonly number[]> {
   const offsets: number[] = [];
   let deliveries: Promise<{ readonly offset: number }>[] = [];

@@ -15,13 +15,18 @@ import type {
 } from "../connector/index.ts";
 import { RecordRefused } from "../connector/index.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { patternOf } from "../transforms/patterns.ts";
-import { BadRecords, type Stage, withoutData } from "./bad-records.ts";
-import { isRefusal } from "./refused-records.ts";
-import type { RecordForTopic } from "./send-records.ts";
+import { compilePattern } from "../transforms/patterns.ts";
+import { BadRecords, deadLetterWithoutPayload, type Stage } from "./bad-records.ts";
+import { isRecordRejectedError } from "./refused-records.ts";
+import type { RoutedRecord } from "./send-records.ts";
 import { connectorContext, sleepOrThrow, stopTimeoutMs, type TaskContext, unlessAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
-import { droppedOldRow, droppedTruncate, isOldRowDropped, isTruncateDropped } from "./truncate-records.ts";
+import {
+  droppedOldRowMessage,
+  droppedTruncateMessage,
+  isOldRowDropped,
+  isTruncateDropped,
+} from "./truncate-records.ts";
 import { DeclaredTypesReader } from "./types-header.ts";
 
 type Consumed = ConsumedRecord<Buffer | null, Buffer | null>;
@@ -174,7 +179,7 @@ class Subscription {
   }
 
   async #matching(regex: string): Promise<readonly string[]> {
-    const pattern = patternOf(regex);
+    const pattern = compilePattern(regex);
     const topics = await this.#context.kafka.admin().topics.list();
     return topics.filter(({ name, isInternal }) => !isInternal && pattern.matches(name)).map(({ name }) => name);
   }
@@ -261,9 +266,9 @@ class SinkTask {
       stage = "TRANSFORMATION";
       const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
       const changed = transform(given);
-      if (isTruncateDropped(given, changed)) this.#context.progress.problem(droppedTruncate(topic));
+      if (isTruncateDropped(given, changed)) this.#context.progress.problem(droppedTruncateMessage(topic));
       if (changed !== undefined && isOldRowDropped(given, changed))
-        this.#context.progress.problem(droppedOldRow(topic));
+        this.#context.progress.problem(droppedOldRowMessage(topic));
       if (changed === undefined) return undefined;
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;
@@ -286,16 +291,16 @@ class SinkTask {
     if (letter !== undefined) await this.#send(letter);
   }
 
-  async #send(letter: RecordForTopic): Promise<void> {
+  async #send(letter: RoutedRecord): Promise<void> {
     const { topic, record } = letter;
     await this.#topics.require(topic);
     this.#deadLetters ??= this.#context.kafka.producer({ requestBytesMax: deadLetterBytesMax });
     try {
       await this.#deadLetters.send(topic, record);
     } catch (error) {
-      if (!isRefusal(error)) throw error;
+      if (!isRecordRejectedError(error)) throw error;
       this.#context.logger.warn(`A dead letter is written without its data: ${error.message}`);
-      await this.#send(withoutData(letter, error));
+      await this.#send(deadLetterWithoutPayload(letter, error));
     }
   }
 }

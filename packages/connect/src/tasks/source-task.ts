@@ -11,15 +11,21 @@ import { ConfigurationRefused } from "../connector/index.ts";
 import { hasRecords } from "../connector/topic-records.ts";
 import type { Offsets } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { type BadRecord, BadRecords, type Stage, withoutData } from "./bad-records.ts";
+import { type BadRecord, BadRecords, deadLetterWithoutPayload, type Stage } from "./bad-records.ts";
 import { changedKeyFormat, KeyFormats, keyFormatsOwner } from "./key-formats.ts";
-import { findRejectedRecords, isRefusal, isTooLarge } from "./refused-records.ts";
-import { type RecordForTopic, recordBytes, sendRecords } from "./send-records.ts";
+import { findRejectedRecords, isRecordRejectedError, isTooLarge } from "./refused-records.ts";
+import { type RoutedRecord, recordBytes, sendRecords } from "./send-records.ts";
 import { ReportedLag } from "./source-lag.ts";
 import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
 import { connectorContext, stopTimeoutMs, type TaskContext, whenAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
-import { droppedOldRow, droppedTruncate, isOldRowDropped, isTruncateDropped, Routes } from "./truncate-records.ts";
+import {
+  droppedOldRowMessage,
+  droppedTruncateMessage,
+  isOldRowDropped,
+  isTruncateDropped,
+  Routes,
+} from "./truncate-records.ts";
 import { TypesHeaders } from "./types-header.ts";
 
 export interface SourceStorage {
@@ -60,7 +66,7 @@ interface OffsetToStore extends Pick<QueuedBatch, "partition" | "offset" | "offs
   readonly owner?: string;
 }
 
-interface ToSend extends RecordForTopic {
+interface ToSend extends RoutedRecord {
   /** What the source has yielded; undefined for a dead letter. */
   readonly given: GivenRecord | undefined;
 }
@@ -232,7 +238,7 @@ class SourceTask {
         await this.#send(toSend, [...offsets.values(), ...routes, ...keyFormats]);
         break;
       } catch (error) {
-        if (!isRefusal(error)) throw error;
+        if (!isRecordRejectedError(error)) throw error;
         const refused = await findRejectedRecords(this.#producer, toSend);
         if (refused.size === 0) throw error;
         toSend = this.#replaced(toSend, refused);
@@ -259,7 +265,7 @@ class SourceTask {
   async #send(toSend: readonly ToSend[], newest: readonly OffsetToStore[]): Promise<void> {
     const { storage } = this.#options;
     const positions = newest.map(
-      ({ owner = this.#context.connectorName, partition, offset, offsetJson }): RecordForTopic => {
+      ({ owner = this.#context.connectorName, partition, offset, offsetJson }): RoutedRecord => {
         const { key } = storage.offsets.record(owner, partition, offset);
         return { topic: storage.topic, record: { key: Buffer.from(key), value: Buffer.from(offsetJson) } };
       },
@@ -278,7 +284,7 @@ class SourceTask {
         if (await this.#topics.require(topic)) this.#context.usesTopic(topic);
         for (const [record, error] of await this.#tooLargeAmong(topic, records)) refused.set(record, error);
       } catch (error) {
-        if (!isRefusal(error)) throw error;
+        if (!isRecordRejectedError(error)) throw error;
         for (const record of records) refused.set(record, error);
       }
     }
@@ -300,8 +306,8 @@ class SourceTask {
     return toSend.flatMap((each) => {
       const error = refused.get(each);
       if (error === undefined) return [each];
-      if (each.given === undefined) return [{ ...withoutData(each, error), given: undefined }];
-      const reason = isRefusal(error) && isTooLarge(error) ? tooLarge(each) : error;
+      if (each.given === undefined) return [{ ...deadLetterWithoutPayload(each, error), given: undefined }];
+      const reason = isRecordRejectedError(error) && isTooLarge(error) ? tooLarge(each) : error;
       const letter = this.#bad.refuse(badRecord(each.given), "KAFKA_PRODUCE", reason);
       return letter === undefined ? [] : [{ ...letter, given: undefined }];
     });
@@ -329,9 +335,9 @@ class SourceTask {
       if (record.refused !== undefined) throw new Error(record.refused);
       stage = "TRANSFORMATION";
       const transformed = transform(given);
-      if (isTruncateDropped(given, transformed)) this.#options.reportLoss(droppedTruncate(topic));
+      if (isTruncateDropped(given, transformed)) this.#options.reportLoss(droppedTruncateMessage(topic));
       if (transformed === undefined) return undefined;
-      if (isOldRowDropped(given, transformed)) this.#options.reportLoss(droppedOldRow(topic));
+      if (isOldRowDropped(given, transformed)) this.#options.reportLoss(droppedOldRowMessage(topic));
       const changed = this.#routes.add(given, transformed);
       stage = "KEY_CONVERTER";
       const key = await converters.key.toBytes(changed.topic, changed.key);
@@ -371,7 +377,7 @@ class SourceTask {
   }
 }
 
-function tooLarge({ topic, record }: RecordForTopic): Error {
+function tooLarge({ topic, record }: RoutedRecord): Error {
   const size = recordBytes(record);
   const enough = 2 ** Math.ceil(Math.log2(size + 1024));
   return new Error(

@@ -1,7 +1,7 @@
 /** Creates topics that are missing, since many clusters do not create them by themselves. */
 import { type Kafka, KafkaError } from "@samsa/client";
 
-export interface NewTopics {
+export interface NewTopicSettings {
   /** -1: the broker's default. */
   readonly partitions: number;
   readonly replicationFactor: number;
@@ -13,11 +13,11 @@ const defaultRecordBytesMax = 1024 * 1024;
 
 export class KnownTopics {
   readonly #kafka: Kafka;
-  readonly #settingsOf: (topic: string) => NewTopics;
+  readonly #settingsOf: (topic: string) => NewTopicSettings;
   readonly #known = new Set<string>();
   readonly #recordBytesMax = new Map<string, number>();
 
-  constructor(kafka: Kafka, settingsOf: (topic: string) => NewTopics) {
+  constructor(kafka: Kafka, settingsOf: (topic: string) => NewTopicSettings) {
     this.#kafka = kafka;
     this.#settingsOf = settingsOf;
   }

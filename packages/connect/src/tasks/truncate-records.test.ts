@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SinkRecord } from "../connector/index.ts";
 import { truncateHeader } from "../connector/truncate-header.ts";
-import { isRow } from "../connectors/redis/stored-rows.ts";
+import { isStoredRow } from "../connectors/redis/stored-rows.ts";
 import { hasMergedTables, rowChangeOf } from "../connectors/row-changes/row-change.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { isOldRowDropped, isTruncateDropped, Routes } from "./truncate-records.ts";
@@ -63,6 +63,6 @@ test("a Redis key is treated as a row only if its name is built from the row's v
     ["users:count", 5, false],
     ["users:7:profile", { id: 7, theme: "dark" }, false],
   ] as const)
-    assert.equal(isRow(name, stored, "users:${key}"), expected, name);
-  assert.equal(isRow("app:7:users", { id: 7 }, "app:${key}:users"), true);
+    assert.equal(isStoredRow(name, stored, "users:${key}"), expected, name);
+  assert.equal(isStoredRow("app:7:users", { id: 7 }, "app:${key}:users"), true);
 });

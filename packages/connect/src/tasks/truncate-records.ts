@@ -4,7 +4,7 @@
  */
 import { isPlainObject } from "@samsa/values";
 import type { Data, SourceOffset, SourcePartition } from "../connector/index.ts";
-import { mergedHeader, truncateHeader } from "../connector/truncate-header.ts";
+import { mergedTablesHeader, truncateHeader } from "../connector/truncate-header.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 
@@ -20,7 +20,7 @@ export function isTruncateDropped(given: ConnectRecord, changed: ConnectRecord |
   return isTruncateEvent(given.value) || hasTruncateHeader(given);
 }
 
-export const droppedTruncate = (topic: string): string =>
+export const droppedTruncateMessage = (topic: string): string =>
   `The table of ${topic} was truncated or is read again, but a transform has dropped that record, so copies keep its earlier rows. The transform unwrap keeps such records if the source has column.propagate.source.type=.*`;
 
 /** Whether the transforms have left nothing that identifies the row of an update or a deletion. */
@@ -31,7 +31,7 @@ export function isOldRowDropped(given: ConnectRecord, changed: ConnectRecord): b
   return !isChangeEvent(changed.value);
 }
 
-export const droppedOldRow = (topic: string): string =>
+export const droppedOldRowMessage = (topic: string): string =>
   `The table of ${topic} has no key, and a transform has dropped the old row of an update or a deletion, so copies keep that row. Give the table a key, set message.key.columns in the source, or remove the transform unwrap.`;
 
 export interface Route {
@@ -61,7 +61,7 @@ export class Routes {
     this.#origins.set(topic, from);
     if (from !== known) this.#unstored.set(topic, { partition: partitionOf(topic), offset: { from } });
     if (from !== null || !isTruncateEvent(given.value)) return changed;
-    return { ...changed, headers: [...changed.headers, { key: mergedHeader, value: true }] };
+    return { ...changed, headers: [...changed.headers, { key: mergedTablesHeader, value: true }] };
   }
 
   /** Returns the offsets that have changed since the last call. */

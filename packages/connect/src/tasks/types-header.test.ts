@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decoder, printType } from "@samsa/values";
-import { recordChain } from "../configuration/record-chain.ts";
+import { transformChain } from "../configuration/record-chain.ts";
 import type { Data, Schema } from "../connector/index.ts";
-import { typesOf } from "../connector/types.ts";
+import { sinkRecordTypesOf } from "../connector/types.ts";
 import { envelopeSchema, keySchema } from "../connectors/debezium/envelope-schema.ts";
 import { type Converter, plainConverter } from "../converters/index.ts";
 import { JsonConverter } from "../converters/json-converter.ts";
@@ -41,7 +41,7 @@ function transformed(record: ConnectRecord, ...steps: Readonly<Record<string, st
   const texts = Object.fromEntries(
     steps.flatMap((step, at) => Object.entries(step).map(([name, text]) => [`transforms.${at}.${name}`, text])),
   );
-  const chain = recordChain({ transforms: Object.keys(steps), predicates: [] }, { written: texts, texts }, Date.now);
+  const chain = transformChain({ transforms: Object.keys(steps), predicates: [] }, { written: texts, texts }, Date.now);
   assert.deepEqual(chain.errors, []);
   return chain.apply(record)!;
 }
@@ -55,7 +55,8 @@ async function received(record: ConnectRecord, converter: Converter, topic = rec
   };
 }
 
-const typeTexts = (record: ConnectRecord) => Object.values(typesOf(record)).map((type) => type && printType(type));
+const typeTexts = (record: ConnectRecord) =>
+  Object.values(sinkRecordTypesOf(record)).map((type) => type && printType(type));
 
 test("the types header describes key and value, and is computed once per schema", () => {
   const headers = headersOf(plainConverter, { "unavailable.value.placeholder": "same" });
@@ -87,7 +88,11 @@ for (const [name, converter] of Object.entries({ plain: plainConverter, bare: js
     const rows = [transformed(envelope, unwrap), await received(transformed(change, unwrap), converter)];
     for (const record of rows) {
       assert.deepEqual(typeTexts(record), typeTexts(envelope));
-      assert.deepEqual(decoder(typesOf(record).value!)(record.value.value), [1, 1230n, 123456789012345678910n]);
+      assert.deepEqual(decoder(sinkRecordTypesOf(record).value!)(record.value.value), [
+        1,
+        1230n,
+        123456789012345678910n,
+      ]);
     }
   });
 
@@ -124,5 +129,5 @@ test("without a types header or a schema, column types come from source.columns"
   const value = { after: { id: 1, price: "12.30" }, source: { columns: "bigint|numeric(10,2)" }, op: "c" };
   const record = { ...change, key: { value: { id: 1 } }, value: { value } };
   assert.deepEqual(typeTexts(record), ["struct<id int64>", "struct<id int64,price decimal(10,2) as text>"]);
-  assert.equal(typesOf(record).value, typesOf(structuredClone(record)).value);
+  assert.equal(sinkRecordTypesOf(record).value, sinkRecordTypesOf(structuredClone(record)).value);
 });

@@ -1,5 +1,5 @@
 /** The header `samsa.types`: sources add it where a format would lose a type, and sinks get its types with the values. */
-import { plainName } from "@samsa/registry/types";
+import { sanitizeName } from "@samsa/registry/types";
 import {
   defaultPlaceholder,
   envelopeType,
@@ -14,7 +14,7 @@ import {
   typesHeaderName,
 } from "@samsa/values";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
-import { cached } from "../connector/cached.ts";
+import { memoize } from "../connector/cached.ts";
 import type { Data, Schema } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
 import { encodedTypeOf } from "../connector/types.ts";
@@ -48,10 +48,10 @@ export class TypesHeaders {
     const keySchema = structSchemaOf(key);
     const valueSchema = structSchemaOf(value);
     if (keySchema === noSchema && valueSchema === noSchema) return undefined;
-    const byKey = cached(this.#headers, valueSchema, () => new WeakMap());
-    const byTopic = cached(byKey, keySchema, () => new Map());
+    const byKey = memoize(this.#headers, valueSchema, () => new WeakMap());
+    const byTopic = memoize(byKey, keySchema, () => new Map());
     if (byTopic.size > topicsMax) byTopic.clear();
-    return cached(byTopic, topic, () => this.#header(topic, keySchema, valueSchema)) ?? undefined;
+    return memoize(byTopic, topic, () => this.#header(topic, keySchema, valueSchema)) ?? undefined;
   }
 
   #header(topic: string, keySchema: Schema, valueSchema: Schema): WrittenHeader | null {
@@ -109,7 +109,7 @@ export class DeclaredTypesReader {
   ): { key: Data; value: Data } {
     const types = this.#reader.read(header, topic);
     if (types === undefined) return { key, value };
-    const declared = cached(this.#declared, types, () => ({
+    const declared = memoize(this.#declared, types, () => ({
       key: types.key && new DeclaredType(types.key),
       value: types.value && new DeclaredType(types.envelope ? envelopeType(types.value) : types.value),
     }));
@@ -131,7 +131,7 @@ class DeclaredType {
     const { schema, logical, value } = data;
     if (!isPlainObject(value)) return data;
     if (schema === undefined) return { value, logical: logical ?? this.#type };
-    return { schema: cached(this.#schemas, schema, () => withLogical(schema, this.#type)), value };
+    return { schema: memoize(this.#schemas, schema, () => withLogical(schema, this.#type)), value };
   }
 }
 
@@ -140,7 +140,7 @@ function withLogical<Described extends Schema>(schema: Described, type: Type | u
   const { fields, items, values, name } = schema;
   if (type?.kind === "struct" && fields !== undefined) {
     const types = new Map(
-      [plainName, String].flatMap((nameOf) => type.fields.map((each) => [nameOf(each.name), each.type])),
+      [sanitizeName, String].flatMap((nameOf) => type.fields.map((each) => [nameOf(each.name), each.type])),
     );
     return { ...schema, fields: fields.map((field) => withLogical(field, types.get(field.field))) };
   }

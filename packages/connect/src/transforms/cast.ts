@@ -1,7 +1,7 @@
 /** Kafka's `Cast`. */
 import type { Data, Schema, SchemaType } from "../connector/index.ts";
 import { castTo } from "./cast-values.ts";
-import { ChangedSchemas, type Field, fieldOf, fieldsOf, nullSetting, withFields } from "./structs.ts";
+import { type Field, fieldOf, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
 import { kafkaTransforms, parsePair, type TransformPlugin, transformPlugin } from "./transform.ts";
 
 const typesByName: ReadonlyMap<string, SchemaType> = new Map([
@@ -23,7 +23,7 @@ function typeNamed(name: string): SchemaType {
 
 /** Returns the function that casts a value with its schema. */
 function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
-  const schemas = new ChangedSchemas();
+  const schemas = new SchemaChangeCache();
   const optional: Schema = { type, optional: true };
   const changed = (schema: Schema): Schema => {
     const defaultValue = castTo(type, { schema, value: schema.default });
@@ -42,7 +42,7 @@ export const cast: TransformPlugin = transformPlugin({
   hasSides: true,
   config: {
     spec: { type: "list", importance: "high", doc: "field:type, or one type for the whole key or value." },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create({ spec, "replace.null.with.default": replacesNull }, side) {
     const [whole = ""] = spec;
@@ -52,7 +52,7 @@ export const cast: TransformPlugin = transformPlugin({
     }
     const pairs = spec.map((each) => parsePair(each, "spec"));
     const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     return (record) => {
       if (record[side].value === null) return record;
       const data = { ...record[side], value: fieldsOf(record[side], "Cast", replacesNull) };

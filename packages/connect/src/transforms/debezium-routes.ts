@@ -2,11 +2,11 @@
 import { isPlainObject, parseLosslessJson } from "@samsa/values";
 import type { Data, Header, Schema } from "../connector/index.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
-import { patternError, patternOf } from "./patterns.ts";
-import { ChangedSchemas, type Field, fieldAt, schemaOfField, withFields } from "./structs.ts";
+import { compilePattern, patternError } from "./patterns.ts";
+import { type Field, fieldAt, SchemaChangeCache, schemaOfField, withFields } from "./structs.ts";
 import { transformPlugin } from "./transform.ts";
 
-export const byLogicalTable = transformPlugin({
+export const logicalTableRouter = transformPlugin({
   names: ["route", "io.debezium.transforms.ByLogicalTableRouter"],
   doc: "Routes the changes of several tables to one topic.",
   config: {
@@ -39,9 +39,9 @@ export const byLogicalTable = transformPlugin({
     "key.field.replacement": { type: "string", default: "", importance: "low", doc: "The replacement for that value." },
   },
   create(config) {
-    const topics = patternOf(config["topic.regex"]);
-    const keys = config["key.field.regex"] ? patternOf(config["key.field.regex"]) : undefined;
-    const schemas = new ChangedSchemas();
+    const topics = compilePattern(config["topic.regex"]);
+    const keys = config["key.field.regex"] ? compilePattern(config["key.field.regex"]) : undefined;
+    const schemas = new SchemaChangeCache();
     return (record) => {
       const topic = topics.replaced(record.topic, config["topic.replacement"]);
       if (topic === undefined || topic === "") return record;
@@ -148,10 +148,10 @@ export const outbox = transformPlugin({
     },
   },
   create(config) {
-    const topics = patternOf(config["route.topic.regex"]);
+    const topics = compilePattern(config["route.topic.regex"]);
     const additional = config["table.fields.additional.placement"].map(additionalOf);
     const isEnveloped = additional.some(({ placement }) => placement === "envelope");
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     return (record) => {
       if (record.value.value === null) return undefined;
       if (!isChangeEvent(record.value)) return record;

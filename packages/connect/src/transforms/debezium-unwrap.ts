@@ -2,7 +2,7 @@
 import { isPlainObject } from "@samsa/values";
 import type { Data, Header } from "../connector/index.ts";
 import { truncateHeader } from "../connector/truncate-header.ts";
-import { ChangedSchemas, type Field, fieldAt, fieldsOf, nullSetting, withFields } from "./structs.ts";
+import { type Field, fieldAt, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
 import { type ConnectRecord, transformPlugin } from "./transform.ts";
 
 /** Fields of the event itself; all others are those of its source. */
@@ -75,7 +75,7 @@ export const unwrap = transformPlugin({
     "add.headers": { type: "list", default: [], importance: "low", doc: "The same as headers." },
     "add.headers.prefix": { type: "string", default: "__", importance: "low", doc: "The prefix of their names." },
     "route.by.field": { type: "string", default: "", importance: "low", doc: "The field whose value is the topic." },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create(config) {
     const { mode, keepsTombstones } = deletions(config);
@@ -83,7 +83,7 @@ export const unwrap = transformPlugin({
     const headers = config["add.headers"].map((text) => addedOf(text, config["add.headers.prefix"]));
     const route = config["route.by.field"];
     const isRewriting = mode === "rewrite";
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     const unwrapped = (record: ConnectRecord, given: Data, isDeleted: boolean): ConnectRecord => {
       const row = config["replace.null.with.default"] ? { ...given, value: fieldsOf(given, "unwrap", true) } : given;
       const event = record.value;

@@ -5,16 +5,16 @@ import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { timestampSchema } from "../connector/logical-names.ts";
 import { truncateHeader } from "../connector/truncate-header.ts";
 import {
-  ChangedSchemas,
   type Field,
   fieldOf,
   fieldsOf,
-  nullSetting,
+  replaceNullSetting,
+  SchemaChangeCache,
   schemaOfField,
-  structWith,
-  typeFieldsOf,
+  structFieldsOf,
+  structWithFields,
   withFields,
-  withRenamed,
+  withRenamedFields,
 } from "./structs.ts";
 import { type ConnectRecord, kafkaTransforms, parsePair, type TransformPlugin, transformPlugin } from "./transform.ts";
 
@@ -39,7 +39,7 @@ const extractField = transformPlugin({
       importance: "high",
       doc: "With V2, a.b is the field b in a, and `a.b` is one name.",
     },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create: (config, side) => {
     const path = config["field.syntax.version"].toUpperCase() === "V2" ? pathOf(config.field) : [config.field];
@@ -64,7 +64,7 @@ const hoistField = transformPlugin({
   hasSides: true,
   config: { field: { type: "string", importance: "high", doc: "The only field of the new record." } },
   create({ field }, side) {
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     const change = {
       schema: (schema: Schema): Schema => ({ type: "struct", fields: [{ ...schema, field }], optional: false }),
       logical: (type: Type): Type => ({ kind: "struct", fields: [{ name: field, type }] }),
@@ -86,7 +86,7 @@ const insertField = transformPlugin({
     "timestamp.field": { ...optionalField, doc: "The field for the timestamp." },
     "static.field": { ...optionalField, doc: "The field for static.value." },
     "static.value": { ...optionalField, doc: "A text." },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create(config, side) {
     const sources: readonly (readonly [string | undefined, Schema, (record: ConnectRecord) => unknown])[] = [
@@ -101,7 +101,7 @@ const insertField = transformPlugin({
       return [{ name: written.replace(/[!?]$/, ""), schema: { ...schema, optional: !written.endsWith("!") }, read }];
     });
     if (fields.length === 0) throw new Error("InsertField needs a field to insert.");
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     return (record) => {
       const data = record[side];
       if (data.value === null) return record;
@@ -124,18 +124,18 @@ const replaceField = transformPlugin({
     exclude: { type: "list", default: [], importance: "medium", doc: "The fields to remove." },
     include: { type: "list", default: [], importance: "medium", doc: "The fields to keep; all others are removed." },
     renames: { type: "list", default: [], importance: "medium", doc: "New names, as old:new." },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create({ exclude, include, renames, "replace.null.with.default": replacesNull }, side) {
     const names = new Map(renames.map((each) => parsePair(each, "renames")));
     const isKept = (name: string) => !exclude.includes(name) && (include.length === 0 || include.includes(name));
     const rename = (name: string) => (isKept(name) ? (names.get(name) ?? name) : undefined);
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     return (record) => {
       const data = record[side];
       if (data.value === null) return record;
       const value = fieldsOf(data, "ReplaceField", replacesNull);
-      return { ...record, [side]: withRenamed({ ...data, value }, rename, schemas) };
+      return { ...record, [side]: withRenamedFields({ ...data, value }, rename, schemas) };
     };
   },
 });
@@ -145,10 +145,10 @@ const valueToKey = transformPlugin({
   doc: "Replaces the key with fields of the value.",
   config: {
     fields: { type: "list", importance: "high", doc: "The fields of the value that become the key." },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create({ fields, "replace.null.with.default": replacesNull }) {
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     const change = {
       schema: (schema: Schema): Schema => ({
         type: "struct",
@@ -161,7 +161,7 @@ const valueToKey = transformPlugin({
       }),
       logical: (type: Type): Type => ({
         kind: "struct",
-        fields: fields.flatMap((field) => typeFieldsOf(type).filter(({ name }) => name === field)),
+        fields: fields.flatMap((field) => structFieldsOf(type).filter(({ name }) => name === field)),
       }),
     };
     return (record) => {
@@ -186,7 +186,7 @@ const flatten = transformPlugin({
     delimiter: { type: "string", default: ".", importance: "medium", doc: "The delimiter between the names." },
   },
   create({ delimiter }, side) {
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     const flatFields = (schema: Schema, prefix: string, isOptional: boolean): SchemaField[] =>
       (schema.fields ?? []).flatMap((field) => {
         const name = prefix + field.field;
@@ -196,11 +196,11 @@ const flatten = transformPlugin({
           : [{ ...field, field: name, optional }];
       });
     const flatTypes = (struct: Type, prefix: string): TypeField[] =>
-      typeFieldsOf(struct).flatMap(({ name, type }) =>
+      structFieldsOf(struct).flatMap(({ name, type }) =>
         type.kind === "struct" ? flatTypes(type, prefix + name + delimiter) : [{ name: prefix + name, type }],
       );
     const change = {
-      schema: (schema: Schema): Schema => structWith(schema, flatFields(schema, "", schema.optional === true)),
+      schema: (schema: Schema): Schema => structWithFields(schema, flatFields(schema, "", schema.optional === true)),
       logical: (type: Type): Type => ({ kind: "struct", fields: flatTypes(type, "") }),
     };
     const flat = (data: Data, prefix: string, into: Record<string, unknown>, depth: number): void => {

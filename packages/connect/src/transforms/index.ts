@@ -1,5 +1,5 @@
 import { cast } from "./cast.ts";
-import { byLogicalTable, outbox } from "./debezium-routes.ts";
+import { logicalTableRouter, outbox } from "./debezium-routes.ts";
 import { unwrap } from "./debezium-unwrap.ts";
 import { fieldTransforms } from "./field-transforms.ts";
 import { maskField } from "./mask-field.ts";
@@ -17,6 +17,6 @@ export const transforms: readonly TransformPlugin[] = [
   cast,
   timestampConverter,
   unwrap,
-  byLogicalTable,
+  logicalTableRouter,
   outbox,
 ];

@@ -4,7 +4,7 @@ import type { Data } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
 import { typeOfData } from "../connector/types.ts";
 import { castTo } from "./cast-values.ts";
-import { ChangedSchemas, type Field, fieldOf, fieldsOf, nullSetting, withFields } from "./structs.ts";
+import { type Field, fieldOf, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
 import { kafkaTransforms, type TransformPlugin, transformPlugin } from "./transform.ts";
 
 export const maskField: TransformPlugin = transformPlugin({
@@ -19,10 +19,10 @@ export const maskField: TransformPlugin = transformPlugin({
       importance: "low",
       doc: "The replacement, instead of an empty value.",
     },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create: ({ fields, replacement, "replace.null.with.default": replacesNull }, side) => {
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     return (record) => {
       if (record[side].value === null) return record;
       const value = fieldsOf(record[side], "MaskField", replacesNull);

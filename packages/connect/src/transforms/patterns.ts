@@ -12,7 +12,7 @@ export interface Pattern {
 }
 
 /** Throws if the expression is invalid. */
-export function patternOf(expression: string): Pattern {
+export function compilePattern(expression: string): Pattern {
   const compiled = RE2JS.compile(expression);
   return {
     matches: (text) => compiled.matches(text),

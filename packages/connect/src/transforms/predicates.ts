@@ -1,5 +1,5 @@
 /** Kafka's predicates, which say for which records a transform is applied. */
-import { patternError, patternOf } from "./patterns.ts";
+import { compilePattern, patternError } from "./patterns.ts";
 import { type PredicatePlugin, predicatePlugin } from "./transform.ts";
 
 const kafkaPredicates = "org.apache.kafka.connect.transforms.predicates.";
@@ -28,7 +28,7 @@ export const predicates: readonly PredicatePlugin[] = [
     doc: "Matches records whose topic matches a regular expression.",
     config: { pattern: { type: "string", importance: "medium", doc: "Matches the whole name.", check: patternError } },
     create({ pattern }) {
-      const compiled = patternOf(pattern);
+      const compiled = compilePattern(pattern);
       return ({ topic }) => compiled.matches(topic);
     },
   }),

@@ -2,8 +2,8 @@
 import type { Header, Schema } from "../connector/index.ts";
 import { datePatternOf } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
-import { patternError, patternOf } from "./patterns.ts";
-import { ChangedSchemas, fieldOf, fieldsOf, nullSetting, withRenamed } from "./structs.ts";
+import { compilePattern, patternError } from "./patterns.ts";
+import { fieldOf, fieldsOf, replaceNullSetting, SchemaChangeCache, withRenamedFields } from "./structs.ts";
 import { kafkaTransforms, transformPlugin } from "./transform.ts";
 
 const regexRouter = transformPlugin({
@@ -14,7 +14,7 @@ const regexRouter = transformPlugin({
     replacement: { type: "string", importance: "high", doc: "The new name; $1 is the first group." },
   },
   create({ regex, replacement }) {
-    const pattern = patternOf(regex);
+    const pattern = compilePattern(regex);
     return (record) => ({ ...record, topic: pattern.replaced(record.topic, replacement) ?? record.topic });
   },
 });
@@ -76,11 +76,11 @@ const headerFrom = transformPlugin({
     fields: { type: "list", importance: "high", doc: "The fields to put into headers." },
     headers: { type: "list", importance: "high", doc: "The names of the headers, in the order of the fields." },
     operation: { type: "string", values: ["move", "copy"], importance: "high", doc: "Whether the fields are removed." },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create({ fields, headers, operation, "replace.null.with.default": replacesNull }, side) {
     if (fields.length !== headers.length) throw new Error("There must be as many headers as fields.");
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     const isMoved = operation.toLowerCase() === "move";
     const unlessMoved = (name: string) => (fields.includes(name) ? undefined : name);
     return (record) => {
@@ -89,7 +89,7 @@ const headerFrom = transformPlugin({
       const given = { ...data, value: fieldsOf(data, "HeaderFrom", replacesNull) };
       const added = fields.map((field, index) => ({ key: headers[index] ?? field, ...fieldOf(given, field) }));
       const all = { ...record, headers: [...record.headers, ...added] };
-      return isMoved ? { ...all, [side]: withRenamed(given, unlessMoved, schemas) } : all;
+      return isMoved ? { ...all, [side]: withRenamedFields(given, unlessMoved, schemas) } : all;
     };
   },
 });
@@ -108,10 +108,10 @@ const setSchemaMetadata = transformPlugin({
   config: {
     "schema.name": { type: "string", optional: true, importance: "high", doc: "The new name of the schema." },
     "schema.version": { type: "int", optional: true, importance: "high", doc: "Its new version." },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create(config, side) {
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     const { "schema.name": name, "schema.version": version } = config;
     return (record) => {
       const data = record[side];

@@ -5,7 +5,7 @@
  */
 import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, type PlainObject, setField } from "@samsa/values";
-import { cached } from "../connector/cached.ts";
+import { memoize } from "../connector/cached.ts";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { typeOfData } from "../connector/types.ts";
 
@@ -14,7 +14,7 @@ export interface Field extends Data {
 }
 
 /** `replace.null.with.default`. Kafka's default is true, which turns NULL into the default of its column. */
-export const nullSetting = {
+export const replaceNullSetting = {
   "replace.null.with.default": {
     type: "boolean",
     default: false,
@@ -77,11 +77,11 @@ export interface SchemaChange {
 }
 
 /** Returns the same schema for the same one, for transforms whose change depends on the schema alone. */
-export class ChangedSchemas {
+export class SchemaChangeCache {
   readonly #changed = new WeakMap<object, object>();
 
   of<Described extends Schema | Type>(given: Described, change: () => Described): Described {
-    return cached(this.#changed, given, change) as Described;
+    return memoize(this.#changed, given, change) as Described;
   }
 
   /** Returns `value` with the changed schema or type of `data`. */
@@ -93,7 +93,7 @@ export class ChangedSchemas {
 }
 
 /** A struct with other fields no longer has the meaning of the original, such as a decimal. */
-export function structWith({ logical: _, ...schema }: Schema, fields: readonly SchemaField[]): Schema {
+export function structWithFields({ logical: _, ...schema }: Schema, fields: readonly SchemaField[]): Schema {
   const names = new Set<string>();
   for (const { field } of fields) {
     if (names.has(field)) throw new Error(`The record would have two fields named ${field}.`);
@@ -102,12 +102,12 @@ export function structWith({ logical: _, ...schema }: Schema, fields: readonly S
   return { ...schema, fields };
 }
 
-export const typeFieldsOf = (type: Type): readonly TypeField[] => (type.kind === "struct" ? type.fields : []);
+export const structFieldsOf = (type: Type): readonly TypeField[] => (type.kind === "struct" ? type.fields : []);
 
 const unknownField: Schema = { type: "string", optional: true };
 
 /** Adds fields, or replaces those with the same names, and so also their `logical`. */
-export function withFields(data: Data, added: readonly Field[], schemas: ChangedSchemas): Data {
+export function withFields(data: Data, added: readonly Field[], schemas: SchemaChangeCache): Data {
   const value = { ...(data.value as PlainObject) };
   for (const field of added) setField(value, field.name, field.value);
   return schemas.apply(data, value, {
@@ -115,10 +115,10 @@ export function withFields(data: Data, added: readonly Field[], schemas: Changed
       if (schema.type !== "struct") return schema;
       const fields = new Map<string, SchemaField>((schema.fields ?? []).map((field) => [field.field, field]));
       for (const { name, schema: own = unknownField } of added) fields.set(name, { ...own, field: name });
-      return structWith(schema, [...fields.values()]);
+      return structWithFields(schema, [...fields.values()]);
     },
     logical(struct) {
-      const fields = new Map(typeFieldsOf(struct).map((field) => [field.name, field]));
+      const fields = new Map(structFieldsOf(struct).map((field) => [field.name, field]));
       for (const field of added) {
         const type = typeOfData(field);
         if (type === undefined) fields.delete(field.name);
@@ -130,7 +130,11 @@ export function withFields(data: Data, added: readonly Field[], schemas: Changed
 }
 
 /** Keeps the fields for which `rename` returns a name. */
-export function withRenamed(data: Data, rename: (name: string) => string | undefined, schemas: ChangedSchemas): Data {
+export function withRenamedFields(
+  data: Data,
+  rename: (name: string) => string | undefined,
+  schemas: SchemaChangeCache,
+): Data {
   const value: Record<string, unknown> = {};
   for (const [name, each] of Object.entries(data.value as PlainObject)) {
     const renamed = rename(name);
@@ -144,11 +148,11 @@ export function withRenamed(data: Data, rename: (name: string) => string | undef
   return schemas.apply(data, value, {
     schema(schema) {
       const fields = schema.fields?.flatMap((each) => kept(each.field, (field) => ({ ...each, field })));
-      return fields === undefined ? schema : structWith(schema, fields);
+      return fields === undefined ? schema : structWithFields(schema, fields);
     },
     logical: (struct) => ({
       kind: "struct",
-      fields: typeFieldsOf(struct).flatMap((each) => kept(each.name, (name) => ({ ...each, name }))),
+      fields: structFieldsOf(struct).flatMap((each) => kept(each.name, (name) => ({ ...each, name }))),
     }),
   });
 }

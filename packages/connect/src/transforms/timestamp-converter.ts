@@ -7,7 +7,7 @@ import { type DatePattern, datePatternOf } from "./date-patterns/date-pattern.ts
 import { formatTime } from "./date-patterns/format-time.ts";
 import { dayMs, modulo } from "./date-patterns/hybrid-calendar.ts";
 import { parseTime } from "./date-patterns/parse-time.ts";
-import { ChangedSchemas, fieldOf, fieldsOf, nullSetting, withFields } from "./structs.ts";
+import { fieldOf, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
 import { kafkaTransforms, type TransformPlugin, transformPlugin } from "./transform.ts";
 
 const nanosecondsPerMs = 1_000_000n;
@@ -83,7 +83,7 @@ export const timestampConverter: TransformPlugin = transformPlugin({
       importance: "low",
       doc: "The unit of numbers.",
     },
-    ...nullSetting,
+    ...replaceNullSetting,
   },
   create(config, side, nowMs) {
     const { field, format } = config;
@@ -96,7 +96,7 @@ export const timestampConverter: TransformPlugin = transformPlugin({
     const schema: Schema = { ...targetSchema, optional: true };
     const converted = (data: Data): unknown =>
       data.value === null || isBlank(data.value) ? null : write(timeMsOf(data, forms), forms);
-    const schemas = new ChangedSchemas();
+    const schemas = new SchemaChangeCache();
     return (record) => {
       const given = record[side];
       if (given.value === null) return record;

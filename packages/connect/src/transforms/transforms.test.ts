@@ -1,7 +1,7 @@
 /** Kafka's transforms, by the settings that name them, with and without schemas. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { recordChain } from "../configuration/record-chain.ts";
+import { transformChain } from "../configuration/record-chain.ts";
 import type { Schema, SinkRecord } from "../connector/index.ts";
 import { rowChangeOf } from "../connectors/row-changes/row-change.ts";
 import type { ConnectRecord } from "./transform.ts";
@@ -25,7 +25,7 @@ function recordOf(value: unknown, hasSchema = false): ConnectRecord {
 
 function chainOf(settings: Readonly<Record<string, string>>) {
   const texts = Object.fromEntries(Object.entries(settings).map(([name, value]) => [`transforms.it.${name}`, value]));
-  const chain = recordChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, Date.now);
+  const chain = transformChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, Date.now);
   assert.deepEqual(chain.errors, []);
   return chain.apply;
 }

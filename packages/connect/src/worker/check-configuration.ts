@@ -1,8 +1,8 @@
 /** Checks a connector's name and configuration before they are stored, also at the other system. */
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { settingErrorText } from "../configuration/describe-settings.ts";
-import { readsDeadLetters } from "../configuration/new-connectors.ts";
-import { ConnectError, reasonOf } from "../connect-error.ts";
+import { readsOwnDeadLetterTopic } from "../configuration/new-connectors.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { SettingError } from "../connector/index.ts";
 import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
@@ -19,7 +19,9 @@ export async function validateConfiguration(
   const { connector, framework, hide } = configuration;
   if (configuration.errors.length > 0) return configuration.errors;
   const isNewSink = connector.type === "sink" && setup.storage.configurations.get(name) === undefined;
-  const errors = isNewSink ? readsDeadLetters(framework).map((each) => ({ ...each, message: hide(each.message) })) : [];
+  const errors = isNewSink
+    ? readsOwnDeadLetterTopic(framework).map((each) => ({ ...each, message: hide(each.message) }))
+    : [];
   if (errors.length > 0 || connector.check === undefined) return errors;
   const late = new AbortController();
   const timer = setup.kafka.cluster.world.clock.setTimer(checkMsMax, () => late.abort());
@@ -29,7 +31,7 @@ export async function validateConfiguration(
     const found = await unlessAborted(late.signal, connector.check(connectorContext(own)), timeoutError);
     return found.map(({ setting, message }) => ({ setting, message: hide(message) }));
   } catch (error) {
-    return [{ setting: "connector.class", message: hide(reasonOf(error)) }];
+    return [{ setting: "connector.class", message: hide(messageWithCauses(error)) }];
   } finally {
     timer.cancel();
   }

@@ -1,7 +1,7 @@
 /** How far connectors are, and how to change it: positions of sources, and offsets of the groups of sinks. */
 import type { Kafka, OffsetToCommit } from "@samsa/client";
 import { readConfiguration } from "../configuration/connector-configuration.ts";
-import { ConnectError, reasonOf } from "../connect-error.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
 import type { Storage } from "../storage/storage.ts";
@@ -100,7 +100,10 @@ export class ConnectorOffsets {
     try {
       await unlessAborted(timeout.signal, connector.resetOffsets(context, partitions), "The request has timed out.");
     } catch (error) {
-      throw new ConnectError(500, `The offsets in the sink's target are not changed: ${hide(reasonOf(error))}`);
+      throw new ConnectError(
+        500,
+        `The offsets in the sink's target are not changed: ${hide(messageWithCauses(error))}`,
+      );
     } finally {
       timer.cancel();
     }

@@ -6,7 +6,7 @@
 import type { Clock, Logger } from "@samsa/env";
 import { type ConnectorConfiguration, readConfiguration } from "../configuration/connector-configuration.ts";
 import { settingErrorText } from "../configuration/describe-settings.ts";
-import { ConnectError, reasonOf } from "../connect-error.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { SourcePartition } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import {
@@ -21,7 +21,7 @@ import { type State, statusRecord, topicRecord } from "../storage/statuses.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { fence } from "../tasks/source-task.ts";
 import { connectorContext, sleepOrThrow, unlessAborted, waitAtMost, whenAborted } from "../tasks/task-context.ts";
-import { type ConnectorSetup, reportState, storedTask, transactionalIdOf } from "./connector-setup.ts";
+import { type ConnectorSetup, reportState, storedTaskConfig, transactionalIdOf } from "./connector-setup.ts";
 import { clearProblems } from "./stored-problems.ts";
 
 const removalMsMax = 10_000;
@@ -172,7 +172,7 @@ export class ConnectorRunner {
     if (errors.length > 0) throw new ConfigurationRefused(errors.map(settingErrorText).join("\n"));
     if (ignored.length > 0) this.#logger.info(`Settings that change nothing here: ${ignored.join(", ")}`);
     const tasksMax = framework["tasks.max"];
-    const stored = (own: StringMap): StringMap => storedTask(config, own, plugin.name);
+    const stored = (own: StringMap): StringMap => storedTaskConfig(config, own, plugin.name);
     if (connector.type === "sink") return Array.from({ length: tasksMax }, () => stored({}));
     if (connector.tasks === undefined) return [stored({})];
     const context = connectorContext({ ...this.#setup, ...this.#own(configuration, signal) });
@@ -211,7 +211,7 @@ export class ConnectorRunner {
         ...storage.statuses.topics(this.#name).map((topic) => topicRecord(this.#name, topic, undefined)),
       ]);
     } catch (error) {
-      this.#logger.warn(`The states of the deleted connector remain: ${reasonOf(error)}`);
+      this.#logger.warn(`The states of the deleted connector remain: ${messageWithCauses(error)}`);
     }
     if (configuration?.connector.remove === undefined) return;
     const timer = this.#clock.setTimer(removalMsMax, () => late.abort());
@@ -222,7 +222,9 @@ export class ConnectorRunner {
       const offsetOf = (partition: SourcePartition) => storage.offsets.get(this.#name, partition);
       await unlessAborted(late.signal, configuration.connector.remove({ ...context, offsetOf }), noEnd);
     } catch (error) {
-      this.#logger.warn(`The connector is deleted, but has not cleaned up: ${configuration.hide(reasonOf(error))}`);
+      this.#logger.warn(
+        `The connector is deleted, but has not cleaned up: ${configuration.hide(messageWithCauses(error))}`,
+      );
     } finally {
       timer.cancel();
     }

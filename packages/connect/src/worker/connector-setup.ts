@@ -39,7 +39,7 @@ const ofTask = "task.setting.";
 const className = "task.class";
 
 /** The settings of a task as Kafka stores them: those of its connector, and with a prefix what is only for the task. */
-export function storedTask(config: StringMap, own: StringMap, plugin: string): StringMap {
+export function storedTaskConfig(config: StringMap, own: StringMap, plugin: string): StringMap {
   const prefixed = Object.entries(own).map(([name, value]) => [ofTask + name, value]);
   return { ...config, ...Object.fromEntries(prefixed), [className]: plugin.replace(/Connector$/, "Task") };
 }

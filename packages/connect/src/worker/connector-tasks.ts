@@ -8,7 +8,7 @@
 import type { Logger } from "@samsa/env";
 import { type ConnectorConfiguration, readConfiguration } from "../configuration/connector-configuration.ts";
 import { settingErrorText } from "../configuration/describe-settings.ts";
-import { ConnectError, reasonOf } from "../connect-error.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { type State, type Status, statusRecord, topicRecord } from "../storage/statuses.ts";
@@ -130,8 +130,8 @@ export class ConnectorTasks {
       if (plugin.type === "source" && mustFence) return;
       this.#tasks.set(task, this.#run(configuration, task, own));
     } catch (error) {
-      this.#logger.error(`The task cannot be started: ${reasonOf(error)}`, { task });
-      this.#report(task, "FAILED", reasonOf(error));
+      this.#logger.error(`The task cannot be started: ${messageWithCauses(error)}`, { task });
+      this.#report(task, "FAILED", messageWithCauses(error));
     }
   }
 

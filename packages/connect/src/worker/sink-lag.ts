@@ -1,7 +1,7 @@
 /** The lag of a sink: the records of its topics after the offsets of its group. */
 import type { Kafka } from "@samsa/client";
 import type { StringMap } from "../storage/configurations.ts";
-import { patternOf } from "../transforms/patterns.ts";
+import { compilePattern } from "../transforms/patterns.ts";
 
 export interface SinkLag {
   readonly records: number;
@@ -38,7 +38,7 @@ async function partitionsOf(kafka: Kafka, config: StringMap): Promise<{ topic: s
   const { topics } = kafka.admin();
   const regex = config["topics.regex"]?.trim() ?? "";
   const names = new Set((config.topics ?? "").split(",").flatMap((name) => name.trim() || []));
-  const pattern = regex === "" ? undefined : patternOf(regex);
+  const pattern = regex === "" ? undefined : compilePattern(regex);
   const found =
     pattern === undefined
       ? await topics.describe([...names])

@@ -2,7 +2,7 @@
  * What the targets of sinks lack, and what transforms have dropped. It is stored in `connect-offsets`, so the status still shows it after a failure, a
  * rebalance or a restart of the worker.
  */
-import { reasonOf } from "../connect-error.ts";
+import { messageWithCauses } from "../connect-error.ts";
 import type { TaskProgress } from "../tasks/task-context.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
 
@@ -30,7 +30,7 @@ export function withStoredProblems(
       const record = storage.offsets.record(connector, partitionOf(task), { problems: JSON.stringify(problems) });
       storage
         .storeOffsets([record])
-        .catch((error) => logger.warn(`A problem report could not be stored: ${reasonOf(error)}`));
+        .catch((error) => logger.warn(`A problem report could not be stored: ${messageWithCauses(error)}`));
       show();
     },
   };
@@ -66,5 +66,5 @@ export async function clearProblems(
   if (records.length === 0) return;
   await storage
     .storeOffsets(records)
-    .catch((error) => logger.warn(`A problem report could not be cleared: ${reasonOf(error)}`));
+    .catch((error) => logger.warn(`A problem report could not be cleared: ${messageWithCauses(error)}`));
 }

@@ -6,7 +6,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
 import { type RunningNode, startNode } from "samsa";
 import { sink, source } from "../connector/index.ts";
-import { targetRecord } from "../storage/configurations.ts";
+import { targetStateRecord } from "../storage/configurations.ts";
 import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
 
 let node: RunningNode;
@@ -86,7 +86,7 @@ test("a connector that is resumed and stopped in quick succession ends without t
     replay(key, text);
     states.push((statuses.tasks("quick").get(0) ?? statuses.connector("quick"))?.state ?? "");
   };
-  const targets = (["PAUSED", "STARTED", "STOPPED"] as const).map((target) => targetRecord("quick", target));
+  const targets = (["PAUSED", "STARTED", "STOPPED"] as const).map((target) => targetStateRecord("quick", target));
   await worker.storage.configure((write) => write(targets));
   await opened.reaches("quick", "STOPPED");
   await worker.offsets.change(worker.connector("quick"), "source", undefined);

@@ -17,12 +17,12 @@ import { NotOwnerError, WorkerGroup } from "../group/worker-group.ts";
 import {
   type ConfiguredConnector,
   connectorRecord,
-  levelRecord,
+  logLevelRecord,
   type RestartRequest,
   restartRecord,
   type StringMap,
   type TargetState,
-  targetRecord,
+  targetStateRecord,
 } from "../storage/configurations.ts";
 import { topicRecord } from "../storage/statuses.ts";
 import { Storage, type StorageTopics } from "../storage/storage.ts";
@@ -157,7 +157,7 @@ export class Worker {
       if (how.mustBeNew === true && !isNew) throw new ConnectError(409, `Connector ${name} already exists`);
       if (isNew && this.names.length >= connectorsMax)
         throw new ConnectError(409, `There are ${connectorsMax} connectors, which is the limit.`);
-      const state = isNew && how.initialState !== undefined ? [targetRecord(name, how.initialState)] : [];
+      const state = isNew && how.initialState !== undefined ? [targetStateRecord(name, how.initialState)] : [];
       await write([...state, connectorRecord(name, complete)]);
       return isNew;
     });
@@ -180,14 +180,14 @@ export class Worker {
   setTarget(name: string, target: TargetState): Promise<void> {
     return this.storage.configure(async (write) => {
       this.connector(name);
-      await write([targetRecord(name, target)]);
+      await write([targetStateRecord(name, target)]);
     });
   }
 
   delete(name: string): Promise<void> {
     return this.storage.configure(async (write) => {
       this.connector(name);
-      await write([connectorRecord(name, undefined), targetRecord(name, undefined)]);
+      await write([connectorRecord(name, undefined), targetStateRecord(name, undefined)]);
     });
   }
 
@@ -213,7 +213,7 @@ export class Worker {
 
   /** Changes the level of a logger at all workers. */
   setLevelEverywhere(logger: string, level: LoggerLevel): Promise<void> {
-    return this.storage.configure((write) => write([levelRecord(logger, level)]));
+    return this.storage.configure((write) => write([logLevelRecord(logger, level)]));
   }
 
   async resetTopics(name: string): Promise<void> {

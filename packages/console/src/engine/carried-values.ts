@@ -2,7 +2,7 @@
 import { decodeMessage, decodeRequestHeader, decodeResponseHeader } from "@samsa/protocol";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
-import { shownRecords } from "./shown-records.ts";
+import { decodeRecordSnapshots } from "./decode-record-snapshots.ts";
 
 interface Asked {
   readonly api: string;
@@ -29,5 +29,5 @@ function valuesOfFetch(frame: Buffer, version: number): string[] {
 }
 
 function valuesIn(records: Buffer | null): string[] {
-  return records === null ? [] : shownRecords(records).flatMap(({ value }) => (value === null ? [] : [value]));
+  return records === null ? [] : decodeRecordSnapshots(records).flatMap(({ value }) => (value === null ? [] : [value]));
 }

@@ -1,6 +1,6 @@
 /** What a chapter defines for the engine: a cluster, a scenario, and the user's actions. */
 import type { SimulatedClusterOptions } from "@samsa/broker/simulated";
-import type { ShownMessage } from "./frame.ts";
+import type { MessageSnapshot } from "./frame.ts";
 import type { Stage } from "./stage.ts";
 
 export interface ChapterScenario<State> {
@@ -15,7 +15,7 @@ export interface ChapterScenario<State> {
 export interface Chapter<State> {
   readonly cluster: SimulatedClusterOptions;
   /** Which messages are drawn; all by default. */
-  readonly shows?: (message: ShownMessage) => boolean;
+  readonly shows?: (message: MessageSnapshot) => boolean;
   /** Resolves when the scenario is set up. */
   readonly begin: (stage: Stage) => Promise<ChapterScenario<State>>;
 }

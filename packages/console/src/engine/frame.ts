@@ -1,14 +1,14 @@
 /**
  * A snapshot of a run as plain data, with everything that the drawings need. Times are milliseconds of virtual time.
  */
-export interface ShownNode {
+export interface NodeSnapshot {
   readonly id: number;
   readonly isRunning: boolean;
   /** Whether the node is the active controller. */
   readonly isController: boolean;
 }
 
-export interface ShownRecord {
+export interface RecordSnapshot {
   readonly offset: number;
   readonly key: string | null;
   readonly value: string | null;
@@ -23,13 +23,13 @@ export interface ShownRecord {
 }
 
 /** A segment file of a partition's log. */
-export interface ShownSegment {
+export interface SegmentSnapshot {
   readonly baseOffset: number;
   readonly sizeInBytes: number;
 }
 
 /** A node's replica of a partition. If the node is down, it is read from the disk. */
-export interface ShownReplica {
+export interface ReplicaSnapshot {
   readonly node: number;
   readonly topic: string;
   readonly partition: number;
@@ -38,12 +38,12 @@ export interface ShownReplica {
   readonly logStartOffset: number;
   readonly highWatermark: number;
   readonly logEndOffset: number;
-  readonly segments: readonly ShownSegment[];
-  readonly records: readonly ShownRecord[];
+  readonly segments: readonly SegmentSnapshot[];
+  readonly records: readonly RecordSnapshot[];
 }
 
 /** A request or a response in transit between two hosts. */
-export interface ShownMessage {
+export interface MessageSnapshot {
   readonly id: number;
   readonly from: string;
   readonly to: string;
@@ -59,7 +59,7 @@ export interface ShownMessage {
 }
 
 /** The function of Samsa that caused an event. */
-export interface Code {
+export interface SourceReference {
   /** Relative to the root of the repository. */
   readonly file: string;
   readonly name: string;
@@ -68,7 +68,7 @@ export interface Code {
 /** An event in one or more sentences, with the code that caused it and the equivalent command for a real cluster. */
 export interface Explanation {
   readonly text: string;
-  readonly code?: Code;
+  readonly code?: SourceReference;
   readonly command?: string;
   /** Time stops after this frame until the user has read the text. */
   readonly isPause?: boolean;
@@ -76,9 +76,9 @@ export interface Explanation {
 
 export interface Frame<State = unknown> {
   readonly atMs: number;
-  readonly nodes: readonly ShownNode[];
-  readonly replicas: readonly ShownReplica[];
-  readonly messages: readonly ShownMessage[];
+  readonly nodes: readonly NodeSnapshot[];
+  readonly replicas: readonly ReplicaSnapshot[];
+  readonly messages: readonly MessageSnapshot[];
   /** The last explanation. */
   readonly explanation: Explanation | undefined;
   /** The number of explanations so far, which distinguishes a repeated text from an old one. */

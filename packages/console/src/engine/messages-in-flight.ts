@@ -1,10 +1,10 @@
 /** The requests and responses in transit between the hosts, decoded from the bytes in the simulated network. */
 import { clientPort, controllerPort } from "@samsa/broker/simulated";
-import type { ConnectionDirection, NetworkObserver, PipeItem } from "@samsa/env/simulated";
+import type { ConnectionDirection, NetworkObserver, PipeEvent } from "@samsa/env/simulated";
 import { apis } from "@samsa/protocol";
+import { apiDisplayName } from "./api-display-name.ts";
 import { recordValuesInFrame } from "./carried-values.ts";
-import type { ShownMessage } from "./frame.ts";
-import { kafkaName } from "./kafka-name.ts";
+import type { MessageSnapshot } from "./frame.ts";
 
 const lengthBytes = 4;
 
@@ -13,7 +13,7 @@ interface Asked {
   readonly version: number;
 }
 
-type Content = Pick<ShownMessage, "id" | "from" | "to" | "api" | "isRequest" | "values">;
+type Content = Pick<MessageSnapshot, "id" | "from" | "to" | "api" | "isRequest" | "values">;
 
 export class MessagesInFlight implements NetworkObserver {
   readonly #nowMs: () => number;
@@ -21,18 +21,18 @@ export class MessagesInFlight implements NetworkObserver {
   readonly #begun = new Map<string, Buffer>();
   /** Requests without a response, by client address and correlation id. */
   readonly #asked = new Map<string, Asked>();
-  readonly #messages = new Map<PipeItem, readonly ShownMessage[]>();
+  readonly #messages = new Map<PipeEvent, readonly MessageSnapshot[]>();
   #count = 0;
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
   }
 
-  get all(): ShownMessage[] {
+  get all(): MessageSnapshot[] {
     return [...this.#messages.values()].flat();
   }
 
-  sent(item: PipeItem, way: ConnectionDirection, arrivesMs: number): void {
+  sent(item: PipeEvent, way: ConnectionDirection, arrivesMs: number): void {
     if (item.kind !== "data") return;
     const contents: readonly Content[] = this.#messages.get(item) ?? this.#read(item.bytes, way);
     const times = { sentMs: this.#nowMs(), arrivesMs, isHeld: false };
@@ -43,7 +43,7 @@ export class MessagesInFlight implements NetworkObserver {
       );
   }
 
-  held(item: PipeItem): void {
+  held(item: PipeEvent): void {
     const messages = this.#messages.get(item) ?? [];
     this.#messages.set(
       item,
@@ -51,7 +51,7 @@ export class MessagesInFlight implements NetworkObserver {
     );
   }
 
-  over(item: PipeItem): void {
+  over(item: PipeEvent): void {
     this.#messages.delete(item);
   }
 
@@ -83,7 +83,7 @@ export class MessagesInFlight implements NetworkObserver {
   #request(frame: Buffer, way: ConnectionDirection): Asked | undefined {
     const facts = apis.find(({ key }) => key === frame.readInt16BE());
     if (facts === undefined) return undefined;
-    const asked = { api: kafkaName(facts.name), version: frame.readInt16BE(2) };
+    const asked = { api: apiDisplayName(facts.name), version: frame.readInt16BE(2) };
     this.#asked.set(`${way.from}:${way.fromPort} ${frame.readInt32BE(4)}`, asked);
     return asked;
   }

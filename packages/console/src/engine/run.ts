@@ -9,7 +9,7 @@ import type { Chapter, ChapterScenario } from "./chapter.ts";
 import type { Frame } from "./frame.ts";
 import { MessagesInFlight } from "./messages-in-flight.ts";
 import { type ReaderAction, readerActionsMax } from "./reader-action.ts";
-import { ShownReplicas } from "./shown-replicas.ts";
+import { ReplicaSnapshots } from "./replica-snapshots.ts";
 import { Stage } from "./stage.ts";
 
 /** The maximum virtual time of a run. */
@@ -28,7 +28,7 @@ export class Run<State = unknown> {
   readonly #chapter: Chapter<State>;
   readonly #stage: Stage;
   readonly #messages: MessagesInFlight;
-  readonly #replicas: ShownReplicas;
+  readonly #replicas: ReplicaSnapshots;
   readonly actions: ReaderAction[] = [];
   #play: ChapterScenario<State> | undefined;
   #actionsUnderWay = 0;
@@ -39,7 +39,7 @@ export class Run<State = unknown> {
     this.#chapter = chapter;
     this.#stage = new Stage(seed, chapter.cluster);
     this.#messages = new MessagesInFlight(() => this.#stage.simulation.nowMs);
-    this.#replicas = new ShownReplicas(this.#stage.cluster);
+    this.#replicas = new ReplicaSnapshots(this.#stage.cluster);
   }
 
   /** Resolves when the chapter is set up. */

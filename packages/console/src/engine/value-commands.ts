@@ -14,7 +14,7 @@ export function readCommand(text: string): ValueCommand | undefined {
   return { sign: sign === "+" ? "+" : sign === "−" || sign === "-" ? "−" : "×", number: Number(digits) };
 }
 
-export function follow(value: number, text: string): number {
+export function applyCommand(value: number, text: string): number {
   const command = readCommand(text);
   if (command === undefined) return value;
   const { sign, number } = command;
@@ -22,6 +22,6 @@ export function follow(value: number, text: string): number {
   return sign === "−" ? value - number : value * number;
 }
 
-export function valueAfter(texts: readonly string[]): number {
-  return texts.reduce(follow, 0);
+export function valueAfterCommands(texts: readonly string[]): number {
+  return texts.reduce(applyCommand, 0);
 }

@@ -1,7 +1,7 @@
 /** A consumer on its own host that follows the commands in a log, and has the resulting value V. */
 import { type Kafka, text } from "@samsa/client";
 import type { Stage } from "./stage.ts";
-import { follow } from "./value-commands.ts";
+import { applyCommand } from "./value-commands.ts";
 
 export interface ValueReaderOptions {
   readonly host: string;
@@ -49,7 +49,7 @@ export class ValueReader {
   }
 
   async #read(stage: Stage, options: ValueReaderOptions): Promise<void> {
-    const { topic, entryMs = 0, follow: obey = follow } = options;
+    const { topic, entryMs = 0, follow: obey = applyCommand } = options;
     const partitions = [{ topic, partition: 0, offset: this.#from }];
     for await (const { value } of this.#kafka.consumer({ partitions, value: text })) {
       if (entryMs > 0) await stage.sleep(entryMs);

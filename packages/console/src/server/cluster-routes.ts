@@ -8,11 +8,11 @@ import type { AnyOperation } from "./operation.ts";
 import { operations } from "./operations/index.ts";
 import { serveRecords } from "./records/record-download.ts";
 import { serveExports } from "./selection/export-download.ts";
-import type { ContextOf, SessionOf } from "./sign-in/access.ts";
-import { secretsRefusal } from "./sign-in/sign-in-refusal.ts";
+import type { ContextResolver, SessionResolver } from "./sign-in/access.ts";
+import { insecurePasswordError } from "./sign-in/sign-in-error.ts";
 
-export function serveCluster(server: FastifyInstance, sessionOf: SessionOf): void {
-  const contextOf: ContextOf = (request) => sessionOf(request).context;
+export function serveCluster(server: FastifyInstance, sessionOf: SessionResolver): void {
+  const contextOf: ContextResolver = (request) => sessionOf(request).context;
   for (const [name, operation] of Object.entries(operations)) addOperation(server, name, operation, contextOf);
   server.get("/live", { websocket: true }, (socket, request) => {
     const { context, ended } = sessionOf(request);
@@ -25,14 +25,19 @@ export function serveCluster(server: FastifyInstance, sessionOf: SessionOf): voi
   serveExports(server, contextOf);
 }
 
-function addOperation(server: FastifyInstance, name: string, operation: AnyOperation, contextOf: ContextOf): void {
+function addOperation(
+  server: FastifyInstance,
+  name: string,
+  operation: AnyOperation,
+  contextOf: ContextResolver,
+): void {
   server.post(`/api/${name}`, async (request, reply) => {
     const context = contextOf(request);
     if (operation.access === "write" && context.isReadOnly)
       return reply.code(403).send({ error: { code: "READ_ONLY", message: "This console is read-only." } });
     if (!Value.Check(operation.input, request.body))
       return reply.code(400).send({ error: { code: "INVALID_REQUEST", message: `The input for ${name} is invalid.` } });
-    const refusal = operation.hasSecrets?.(request.body as never) ? secretsRefusal(request) : undefined;
+    const refusal = operation.hasSecrets?.(request.body as never) ? insecurePasswordError(request) : undefined;
     if (refusal !== undefined) return reply.code(403).send({ error: { code: "NOT_ENCRYPTED", message: refusal } });
     const needs: RequiredPermissions = operation.needs?.(request.body as never) ?? {};
     try {

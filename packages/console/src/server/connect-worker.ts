@@ -3,7 +3,7 @@ import { KafkaError } from "@samsa/client";
 import { type Static, Type } from "typebox";
 import type { ConnectWorker, ConsoleContext, NewConnector } from "./context.ts";
 
-export function workerOf({ connect }: ConsoleContext): ConnectWorker {
+export function requireConnectWorker({ connect }: ConsoleContext): ConnectWorker {
   if (connect === undefined) throw new KafkaError("BAD_VALUE", "This console has no Connect worker.");
   return connect;
 }

@@ -28,7 +28,7 @@ export interface NodeInternals {
 }
 
 /** A key or a value that was decoded by its schema. */
-export interface SchemaReading {
+export interface SchemaDecodedValue {
   /** JSON with all digits of numbers. */
   readonly text: string;
   /** Which schema it is, such as "orders-value version 2". */
@@ -40,13 +40,13 @@ export interface SchemaReader {
   /** Resolves when `read` has the schema, or knows that there is none. Undefined if that is already so. */
   prepare(bytes: Buffer, origin?: RecordOrigin): Promise<unknown> | undefined;
   /** Returns undefined if the bytes name no known schema. */
-  read(bytes: Buffer, origin?: RecordOrigin): SchemaReading | undefined;
+  read(bytes: Buffer, origin?: RecordOrigin): SchemaDecodedValue | undefined;
   /** Encodes JSON with the newest schema of the subject. Rejects with KafkaError if it does not match. */
   write(subject: string, json: string): Promise<Buffer>;
 }
 
 /** A connector as the page lists it. */
-export interface ShownConnector {
+export interface ConnectorSummary {
   readonly name: string;
   /** `source` or `sink`. */
   readonly type: string;
@@ -110,7 +110,7 @@ export type ConnectorAction = "resume" | "stop" | "restart" | "remove";
 export interface ConnectWorker {
   /** The URL for the commands on the page, without a login. */
   readonly address: string;
-  list(): Promise<readonly ShownConnector[]>;
+  list(): Promise<readonly ConnectorSummary[]>;
   change(connector: string, action: ConnectorAction): Promise<void>;
   plugins(): Promise<readonly ConnectorPlugin[]>;
   /** Returns all settings, with what is wrong with them. */
@@ -122,7 +122,7 @@ export interface ConnectWorker {
 }
 
 /** The table of a topic. */
-export interface ShownTable {
+export interface TableSummary {
   readonly name: string;
   readonly columns: readonly { readonly name: string; readonly type: string }[];
   readonly rows: number;
@@ -145,11 +145,11 @@ export interface TablesCatalog {
   /** The URL for programs that read the tables, without a login. */
   readonly address: string;
   /** Resolves to null if the topic is no table. Rejects with an error for the user. */
-  read(topic: string): Promise<ShownTable | null>;
+  read(topic: string): Promise<TableSummary | null>;
 }
 
 /** A user who has signed in. */
-export interface SignedIn {
+export interface SignedInUser {
   readonly name: string;
   readonly password: string;
   /** The user's IP address. */
@@ -174,15 +174,15 @@ export interface SharedContext {
   /** Undefined if there is no schema registry. */
   readonly schemas?: SchemaReader | undefined;
   /** For registries where each user has own permissions. Undefined if all users share `schemas`. */
-  readonly schemasFor?: ((user: SignedIn) => SchemaReader) | undefined;
+  readonly schemasFor?: ((user: SignedInUser) => SchemaReader) | undefined;
   /** Undefined if there is no Connect worker. */
   readonly connect?: ConnectWorker | undefined;
   /** The worker for a user, with the user's own permissions. Undefined if nobody signs in. */
-  readonly connectFor?: ((user: SignedIn, kafka: Kafka) => ConnectWorker) | undefined;
+  readonly connectFor?: ((user: SignedInUser, kafka: Kafka) => ConnectWorker) | undefined;
   /** Undefined if there are no tables. */
   readonly tables?: TablesCatalog | undefined;
   /** The catalog with a user's own login. Undefined if nobody signs in. */
-  readonly tablesFor?: ((user: SignedIn) => TablesCatalog) | undefined;
+  readonly tablesFor?: ((user: SignedInUser) => TablesCatalog) | undefined;
   /** Undefined if the page shows one cluster. */
   readonly clusters?: Clusters | undefined;
   /** The name of the file with the login, for the commands on the page. */

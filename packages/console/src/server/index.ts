@@ -7,7 +7,7 @@ export type {
   SchemaReader,
   SegmentInfo,
   SharedContext,
-  SignedIn,
+  SignedInUser,
   TablesCatalog,
 } from "./context.ts";
 export { feeds } from "./live/index.ts";

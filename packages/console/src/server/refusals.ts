@@ -2,7 +2,7 @@
 import type { KafkaError } from "@samsa/client";
 import { type Failure, failureOf } from "./failure.ts";
 
-export function refusalsOf<Item extends object>(
+export function itemErrorsOf<Item extends object>(
   outcomes: readonly (Item & { readonly error?: KafkaError | undefined })[],
 ): Failure[] {
   return outcomes.flatMap(({ error }) => (error === undefined ? [] : [failureOf(error)]));

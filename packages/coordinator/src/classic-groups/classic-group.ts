@@ -11,7 +11,7 @@ import type { GroupMetadataValue } from "@samsa/protocol/messages/group-metadata
 import type { JoinGroupRequestProtocol } from "@samsa/protocol/messages/join-group-request";
 import type { Group, MemberIdentity } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
-import { type ClassicMember, memberOf, metadataFor } from "./classic-member.ts";
+import { type ClassicMember, newClassicMember, protocolMetadataOf } from "./classic-member.ts";
 import { subscribedTopics } from "./subscribed-topics.ts";
 
 export type ClassicGroupStateName = "Empty" | "PreparingRebalance" | "CompletingRebalance" | "Stable";
@@ -67,7 +67,7 @@ export class ClassicGroup implements Group {
     this.leader = value.leader;
     this.members = new Map(
       value.members.map((recorded) => {
-        const member = before.get(recorded.memberId) ?? memberOf(recorded, value.protocol);
+        const member = before.get(recorded.memberId) ?? newClassicMember(recorded, value.protocol);
         member.assignment = recorded.assignment;
         return [recorded.memberId, member];
       }),
@@ -85,7 +85,7 @@ export class ClassicGroup implements Group {
       clientHost: member.clientHost,
       rebalanceTimeout: member.rebalanceTimeoutMs,
       sessionTimeout: member.sessionTimeoutMs,
-      subscription: metadataFor(member, this.protocol),
+      subscription: protocolMetadataOf(member, this.protocol),
       assignment: assignmentOf(member),
     }));
     const { id, protocolType, generation, protocol, leader, stateSinceMs } = this;
@@ -102,7 +102,7 @@ export class ClassicGroup implements Group {
     const members = [...this.members.values()];
     this.subscribedTopics =
       this.protocolType === consumerProtocolType
-        ? subscribedTopics(members.map((member) => metadataFor(member, this.protocol)))
+        ? subscribedTopics(members.map((member) => protocolMetadataOf(member, this.protocol)))
         : undefined;
   }
 

@@ -32,7 +32,7 @@ export interface ClassicMember {
 
 export const noBytes = Buffer.alloc(0);
 
-export function memberOf(recorded: GroupMetadataValueMemberMetadata, protocol: string | null): ClassicMember {
+export function newClassicMember(recorded: GroupMetadataValueMemberMetadata, protocol: string | null): ClassicMember {
   return {
     id: recorded.memberId,
     instanceId: recorded.groupInstanceId,
@@ -49,6 +49,6 @@ export function memberOf(recorded: GroupMetadataValueMemberMetadata, protocol: s
   };
 }
 
-export function metadataFor({ protocols }: ClassicMember, protocol: string | null): Buffer {
+export function protocolMetadataOf({ protocols }: ClassicMember, protocol: string | null): Buffer {
   return protocols.find(({ name }) => name === protocol)?.metadata ?? noBytes;
 }

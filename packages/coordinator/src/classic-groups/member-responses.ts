@@ -1,7 +1,7 @@
 /** The JoinGroup and SyncGroup responses for members of a classic group that is ready. */
 import { errorCode } from "@samsa/protocol";
 import type { ClassicGroup } from "./classic-group.ts";
-import { type ClassicMember, type JoinResponse, metadataFor, type SyncResponse } from "./classic-member.ts";
+import { type ClassicMember, type JoinResponse, protocolMetadataOf, type SyncResponse } from "./classic-member.ts";
 
 export const unknownMemberId = "";
 
@@ -11,7 +11,7 @@ export function joinedResponse(group: ClassicGroup, member: ClassicMember): Join
   const members = Array.from(isLeader ? group.members.values() : [], (each) => ({
     memberId: each.id,
     groupInstanceId: each.instanceId,
-    metadata: metadataFor(each, group.protocol),
+    metadata: protocolMetadataOf(each, group.protocol),
   }));
   return { errorCode: errorCode.NONE, ...generationOf(group), memberId: member.id, members };
 }

@@ -13,12 +13,12 @@ import type { ConsumerMember } from "../consumer-groups/members/consumer-member.
 import { cancelDeadline, setDeadline } from "../consumer-groups/members/member-deadlines.ts";
 import { type MemberUpdate, updateMember, updateSubscription } from "../consumer-groups/members/update-member.ts";
 import { allUseClassicProtocol, downgradeGroup } from "../consumer-groups/migration/downgrade-group.ts";
-import { membersIncluding } from "../consumer-groups/target-assignment.ts";
+import { membersWithUpdate } from "../consumer-groups/target-assignment.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { isError } from "../groups/api-error.ts";
 import { GroupChange } from "../groups/group-change.ts";
 import type { RequestContext } from "../runtime/coordinator-operation.ts";
-import { joinError, joiningMember, ownedPartitions, withHeartbeat } from "./joining-classic-member.ts";
+import { joinError, memberAfterHeartbeat, memberForJoinRequest, ownedPartitions } from "./joining-classic-member.ts";
 
 /** From this version on, a new member first gets its id and then joins with it. */
 const knownMemberIdVersion = 4;
@@ -37,8 +37,8 @@ export function joinConsumerGroup(
     return joinFailure(errorCode.MEMBER_ID_REQUIRED, memberId);
   }
   const change = new GroupChange();
-  const before = joiningMember(state, group, request, memberId, change);
-  const member = typeof before === "number" ? before : withHeartbeat(before, request, context);
+  const before = memberForJoinRequest(state, group, request, memberId, change);
+  const member = typeof before === "number" ? before : memberAfterHeartbeat(before, request, context);
   if (typeof before === "number" || typeof member === "number") return joinFailure(Number(member), request.memberId);
   const owned = ownedPartitions(state, request);
   const update = { state, group, before, member, owned, mayDescribe: () => true };
@@ -48,7 +48,7 @@ export function joinConsumerGroup(
 /** Whether this member was the last one with the new protocol, and now rejoins with the classic one. */
 function isLastToChange(state: GroupState, group: ConsumerGroup, member: ConsumerMember): boolean {
   const present = member.instanceId === null ? undefined : group.memberOfInstance(member.instanceId);
-  return present?.classic === null && allUseClassicProtocol(state, membersIncluding(group, member));
+  return present?.classic === null && allUseClassicProtocol(state, membersWithUpdate(group, member));
 }
 
 /** Downgrades the consumer group to a classic group, so the records of the member's update are not needed. */
@@ -57,7 +57,7 @@ function downgrade(update: MemberUpdate): JoinResult {
   const subscription = updateSubscription(update, new GroupChange());
   const needsRebalance = isError(subscription) || group.target.epoch < subscription.groupEpoch;
   const change = new GroupChange();
-  downgradeGroup(state, group, { members: membersIncluding(group, member), needsRebalance }, change);
+  downgradeGroup(state, group, { members: membersWithUpdate(group, member), needsRebalance }, change);
   return change.result(joined(member, needsRebalance ? member.epoch : group.epoch));
 }
 

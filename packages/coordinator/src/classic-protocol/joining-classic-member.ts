@@ -31,7 +31,7 @@ function isCommon(group: ConsumerGroup, protocol: string): boolean {
 }
 
 /** Returns the existing or new member, updated with this request, or an error code. */
-export function joiningMember(
+export function memberForJoinRequest(
   state: GroupState,
   group: ConsumerGroup,
   request: JoinGroupRequest,
@@ -46,7 +46,7 @@ export function joiningMember(
 }
 
 /** Returns the updated member or an error code. */
-export function withHeartbeat(
+export function memberAfterHeartbeat(
   member: ConsumerMember,
   { groupInstanceId, rebalanceTimeoutMs, sessionTimeoutMs, protocols }: JoinGroupRequest,
   { clientId, clientHost }: RequestContext,

@@ -13,7 +13,7 @@ import { memberEpoch } from "../groups/members/member-epoch.ts";
 import { isEqual, topicPartitions } from "../groups/partition-epochs.ts";
 import type { CoordinatorOperation, CoordinatorResult, RequestContext } from "../runtime/coordinator-operation.ts";
 import { leaveGroup } from "./leave-consumer-group.ts";
-import { findGroup, findMember, withHeartbeat } from "./members/heartbeating-member.ts";
+import { findGroup, findMember, memberAfterHeartbeat } from "./members/heartbeating-member.ts";
 import { setDeadline } from "./members/member-deadlines.ts";
 import { updateMember } from "./members/update-member.ts";
 import { unknownAssignor, validateHeartbeat } from "./validate-heartbeat.ts";
@@ -49,7 +49,7 @@ function heartbeat(
   if (isError(group)) return group;
   const before = findMember(state, group, request, change);
   if (isError(before)) return before;
-  const member = withHeartbeat(before, request, context);
+  const member = memberAfterHeartbeat(before, request, context);
   const owned = request.topicPartitions;
   const mayDescribe = context.mayDescribe ?? (() => true);
   const updated = updateMember({ state, group, before, member, owned, mayDescribe }, change);

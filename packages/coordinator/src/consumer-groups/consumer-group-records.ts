@@ -40,7 +40,7 @@ export function currentAssignmentRecord(groupId: string, member: ConsumerMember)
   };
 }
 
-export function targetRecord(groupId: string, memberId: string, target: Assignment): ConsumerGroupRecord {
+export function targetAssignmentRecord(groupId: string, memberId: string, target: Assignment): ConsumerGroupRecord {
   const value = { topicPartitions: topicPartitions(target) };
   return { type: "ConsumerGroupTargetAssignmentMember", key: { groupId, memberId }, value };
 }

@@ -6,7 +6,7 @@ import type { TopicsImage } from "@samsa/metadata/image";
 import type { Assignment } from "../groups/assignment.ts";
 import { isSameSet } from "../groups/assignment.ts";
 import type { CommittedTopic } from "../groups/group.ts";
-import { HeartbeatGroup } from "../groups/heartbeat-group.ts";
+import { ModernGroup } from "../groups/modern-group.ts";
 import { noPartitions } from "../groups/partition-epochs.ts";
 import { type ConsumerGroupRecord, groupTombstones } from "./consumer-group-records.ts";
 import {
@@ -19,7 +19,7 @@ import {
 import { PartitionOwners } from "./partition-owners.ts";
 import { type ResolvedRegex, subscribedTopics } from "./subscribed-topics.ts";
 
-export class ConsumerGroup extends HeartbeatGroup<ConsumerMember> {
+export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   readonly type = "consumer";
   readonly targets = new Map<string, Assignment>();
   /** The resolved topics by regular expression. */

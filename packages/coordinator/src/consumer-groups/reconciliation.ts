@@ -13,13 +13,13 @@ import {
 } from "../groups/partition-epochs.ts";
 import { type ConsumerMember, memberState } from "./members/consumer-member.ts";
 
-export interface Target {
+export interface TargetAssignment {
   readonly epoch: number;
   readonly assignment: Assignment;
 }
 
 export interface Reconciliation {
-  readonly target: Target;
+  readonly target: TargetAssignment;
   readonly hasSubscriptionChanged: boolean;
   /** The partitions that the member reports; null if the request does not include them. */
   readonly owned: readonly TopicPartitions[] | null;

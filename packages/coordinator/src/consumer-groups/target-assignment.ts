@@ -3,14 +3,14 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { type Assignment, isSameAssignment, noAssignment } from "../groups/assignment.ts";
 import type { GroupChange } from "../groups/group-change.ts";
-import { isTargetDue, recordTarget, type TargetAssignmentFormat } from "../groups/group-target.ts";
+import { isAssignmentDue, recordTargetAssignment, type TargetAssignmentFormat } from "../groups/group-target.ts";
 import type { Assignor, MemberToAssign } from "./assignors/assignor.ts";
 import { rangeAssignor } from "./assignors/range-assignor.ts";
 import { uniformAssignor } from "./assignors/uniform-assignor.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";
-import { targetEpochRecord, targetRecord } from "./consumer-group-records.ts";
+import { targetAssignmentRecord, targetEpochRecord } from "./consumer-group-records.ts";
 import type { ConsumerMember } from "./members/consumer-member.ts";
-import type { Target } from "./reconciliation.ts";
+import type { TargetAssignment } from "./reconciliation.ts";
 import { topicsOf } from "./subscribed-topics.ts";
 
 const assignors: ReadonlyMap<string, Assignor> = new Map([
@@ -21,7 +21,7 @@ const assignors: ReadonlyMap<string, Assignor> = new Map([
 const form: TargetAssignmentFormat<Assignment> = {
   nothing: noAssignment,
   isSame: isSameAssignment,
-  ofMember: targetRecord,
+  ofMember: targetAssignmentRecord,
   ofGroup: targetEpochRecord,
 };
 
@@ -33,20 +33,20 @@ export interface MemberInGroup {
 }
 
 /** Returns the member's target assignment, which is recomputed for a new group epoch. */
-export function targetFor(where: MemberInGroup, groupEpoch: number, change: GroupChange): Target {
+export function targetAssignmentFor(where: MemberInGroup, groupEpoch: number, change: GroupChange): TargetAssignment {
   const { state, group, member } = where;
   const { target } = group;
   const { assignmentIntervalMs } = state.settings().consumerGroup(group.id);
-  if (target.epoch >= groupEpoch || !isTargetDue(state, group, assignmentIntervalMs))
+  if (target.epoch >= groupEpoch || !isAssignmentDue(state, group, assignmentIntervalMs))
     return { epoch: target.epoch, assignment: targetOf(group, member) };
-  const members = membersIncluding(group, member);
+  const members = membersWithUpdate(group, member);
   const assignment = assign(where, members);
-  recordTarget(state, group, { epoch: groupEpoch, members, assignment }, form, change);
+  recordTargetAssignment(state, group, { epoch: groupEpoch, members, assignment }, form, change);
   return { epoch: groupEpoch, assignment: assignment.get(member.id) ?? noAssignment };
 }
 
 /** Returns the group's members, including the updated one. */
-export function membersIncluding(group: ConsumerGroup, member: ConsumerMember): ConsumerMember[] {
+export function membersWithUpdate(group: ConsumerGroup, member: ConsumerMember): ConsumerMember[] {
   const others = [...group.members.values()].filter(({ id, instanceId }) => {
     return id !== member.id && (instanceId === null || instanceId !== member.instanceId);
   });

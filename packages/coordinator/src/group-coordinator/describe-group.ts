@@ -5,7 +5,7 @@
 import { type Encodable, errorCode } from "@samsa/protocol";
 import type { DescribeGroupsResponseDescribedGroup } from "@samsa/protocol/messages/describe-groups-response";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
-import { metadataFor, noBytes } from "../classic-groups/classic-member.ts";
+import { noBytes, protocolMetadataOf } from "../classic-groups/classic-member.ts";
 import { groupNotFoundError } from "../groups/group-lookup.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
@@ -42,7 +42,7 @@ function described(group: ClassicGroup): DescribedGroup {
       groupInstanceId: member.instanceId,
       clientId: member.clientId,
       clientHost: member.clientHost,
-      memberMetadata: isStable ? metadataFor(member, group.protocol) : noBytes,
+      memberMetadata: isStable ? protocolMetadataOf(member, group.protocol) : noBytes,
       memberAssignment: isStable ? member.assignment : noBytes,
     })),
   };

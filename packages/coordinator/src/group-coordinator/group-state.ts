@@ -5,24 +5,24 @@
  * memory and belongs to its type of group.
  */
 import { emptyImage } from "@samsa/metadata/image";
-import { classicGroupsPart } from "../classic-groups/classic-groups-part.ts";
-import { consumerGroupsPart } from "../consumer-groups/consumer-groups-part.ts";
+import { classicGroupHandlers } from "../classic-groups/classic-group-handlers.ts";
+import { consumerGroupHandlers } from "../consumer-groups/consumer-group-handlers.ts";
 import type { Group } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
-import type { GroupStatePart } from "../groups/group-state-part.ts";
+import type { GroupStateHandlers } from "../groups/group-state-part.ts";
 import { CommittedOffsets } from "../offsets/committed-offsets.ts";
-import { offsetsPart } from "../offsets/offsets-part.ts";
+import { offsetHandlers } from "../offsets/offset-handlers.ts";
 import type { CoordinatorServices, CoordinatorState, Producer, ReplayContext } from "../runtime/coordinator-state.ts";
-import { shareGroupsPart } from "../share-groups/share-groups-part.ts";
-import { streamsGroupsPart } from "../streams-groups/streams-groups-part.ts";
+import { shareGroupHandlers } from "../share-groups/share-group-handlers.ts";
+import { streamsGroupHandlers } from "../streams-groups/streams-group-handlers.ts";
 
-const parts: readonly GroupStatePart[] = [
-  offsetsPart,
-  classicGroupsPart,
-  consumerGroupsPart,
-  streamsGroupsPart,
-  shareGroupsPart,
+const parts: readonly GroupStateHandlers[] = [
+  offsetHandlers,
+  classicGroupHandlers,
+  consumerGroupHandlers,
+  streamsGroupHandlers,
+  shareGroupHandlers,
 ];
 
 type Replay = (state: GroupState, record: GroupRecord, context: ReplayContext) => void;

@@ -11,11 +11,11 @@ import type { ShareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-
 import type { ShareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { alterOffsets, withFailures } from "../share-groups/offsets/alter-offsets.ts";
+import { alterOffsets, withInitializationErrors } from "../share-groups/offsets/alter-offsets.ts";
 import { deleteOffsets, recordDeletedOffsets } from "../share-groups/offsets/delete-offsets.ts";
 import { shareGroupHeartbeat } from "../share-groups/share-group-heartbeat.ts";
 import { beginDeletion } from "../share-groups/states/begin-deletion.ts";
-import type { NewState } from "../share-groups/states/initialize-missing.ts";
+import type { SharePartitionToInitialize } from "../share-groups/states/initialize-missing-share-states.ts";
 import { initializedPartitions } from "../share-groups/states/initialized-partitions.ts";
 import { recordInitializedStates } from "../share-groups/states/record-initialized-states.ts";
 import type { SharePartitionKey, ShareStateStore, ShareStateSummary } from "../share-state/share-state-store.ts";
@@ -82,7 +82,7 @@ export class ShareGroupRequests {
     const { response, newStates } = await this.#groups.run(groupId, alterOffsets, request, context);
     if (newStates.length === 0) return response;
     const failures = await this.#makeStates(groupId, newStates, context);
-    return failures.size === 0 ? response : withFailures(response, failures);
+    return failures.size === 0 ? response : withInitializationErrors(response, failures);
   }
 
   async deleteOffsets(
@@ -128,11 +128,11 @@ export class ShareGroupRequests {
   /** Returns the error codes of the partitions whose state could not be initialized. */
   async #makeStates(
     groupId: string,
-    newStates: readonly NewState[],
+    newStates: readonly SharePartitionToInitialize[],
     context: RequestContext,
   ): Promise<ReadonlyMap<SharePartitionKey, number>> {
     const failures = new Map<SharePartitionKey, number>();
-    const make = async (state: NewState): Promise<void> => {
+    const make = async (state: SharePartitionToInitialize): Promise<void> => {
       const error = await this.#states.initialize(state, state.stateEpoch, state.startOffset);
       if (error !== errorCode.NONE) failures.set(state, error);
     };

@@ -2,7 +2,7 @@
 import type { PartitionEpochs } from "./partition-epochs.ts";
 
 /** Partitions by topic id, or tasks by the id of their sub-topology. */
-export type AssignedWork = ReadonlyMap<string, ReadonlySet<number>>;
+export type AssignedPartitionsOrTasks = ReadonlyMap<string, ReadonlySet<number>>;
 
 export interface AssignmentChanges {
   readonly kept: PartitionEpochs;
@@ -15,7 +15,7 @@ export interface AssignmentChanges {
 /** `epoch`: the assignment epoch of what the member gains. `isFree`: whether no other member has it. */
 export function assignmentChanges(
   held: PartitionEpochs,
-  target: AssignedWork,
+  target: AssignedPartitionsOrTasks,
   { epoch, isFree }: { readonly epoch: number; readonly isFree: (id: string, partition: number) => boolean },
 ): AssignmentChanges {
   const isRequested = (id: string, partition: number) => target.get(id)?.has(partition) === true;

@@ -7,7 +7,7 @@ import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { ReplayContext } from "../runtime/coordinator-state.ts";
 import type { GroupRecord } from "./group-record.ts";
 
-export interface GroupStatePart {
+export interface GroupStateHandlers {
   readonly replay: {
     readonly [Type in GroupRecord["type"]]?: (
       state: GroupState,

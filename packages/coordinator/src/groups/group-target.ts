@@ -23,7 +23,7 @@ export interface TargetAssignmentFormat<Work> {
   ofGroup(groupId: string, epoch: number, timestampMs: number): GroupRecord;
 }
 
-export interface NewTarget<Work> {
+export interface NewTargetAssignment<Work> {
   /** The group epoch that the target is for. */
   readonly epoch: number;
   readonly members: readonly { readonly id: string }[];
@@ -32,15 +32,15 @@ export interface NewTarget<Work> {
 }
 
 /** Whether the assignment interval has passed since the last target. */
-export function isTargetDue(state: GroupState, { target }: GroupWithTarget<unknown>, intervalMs: number): boolean {
+export function isAssignmentDue(state: GroupState, { target }: GroupWithTarget<unknown>, intervalMs: number): boolean {
   const isFirst = target.timestampMs === 0 || intervalMs === 0;
   return isFirst || state.services.nowMs() >= target.timestampMs + intervalMs;
 }
 
-export function recordTarget<Work>(
+export function recordTargetAssignment<Work>(
   state: GroupState,
   group: GroupWithTarget<Work>,
-  { epoch, members, assignment }: NewTarget<Work>,
+  { epoch, members, assignment }: NewTargetAssignment<Work>,
   form: TargetAssignmentFormat<Work>,
   change: GroupChange,
 ): void {

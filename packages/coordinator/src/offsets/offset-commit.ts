@@ -7,7 +7,13 @@ import { memberHasCommitted } from "../classic-groups/member-has-committed.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { noExpiry, recordsOf, refusedTopics, type TopicResponse, type TopicToCommit } from "./topics-to-commit.ts";
+import {
+  noExpiry,
+  recordsOf,
+  type TopicResponse,
+  type TopicToCommit,
+  topicErrorResponses,
+} from "./topics-to-commit.ts";
 
 export interface OffsetsToCommit {
   readonly groupId: string;
@@ -26,14 +32,14 @@ export const offsetCommit: CoordinatorOperation<GroupState, GroupRecord, Offsets
   handle(state, request, context) {
     const { groupId, topics, retentionTimeMs, memberId } = request;
     const error = checkCommit(state, request, context);
-    if (error !== errorCode.NONE) return { records: [], response: refusedTopics(topics, error) };
+    if (error !== errorCode.NONE) return { records: [], response: topicErrorResponses(topics, error) };
     memberHasCommitted(state, groupId, memberId);
     const expireTimestampMs =
       retentionTimeMs === noExpiry ? noExpiry : state.services.nowMs() + Number(retentionTimeMs);
     const { records, topics: response } = recordsOf(state, groupId, topics, expireTimestampMs);
     return { records, response, isDivisible: true };
   },
-  refuse: ({ topics }, error) => refusedTopics(topics, error),
+  refuse: ({ topics }, error) => topicErrorResponses(topics, error),
 };
 
 function checkCommit({ groups }: GroupState, request: OffsetsToCommit, { apiVersion }: RequestContext): number {

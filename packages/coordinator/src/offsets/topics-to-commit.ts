@@ -64,7 +64,7 @@ export function recordsOf(
   return { records, topics: responded };
 }
 
-export function refusedTopics(
+export function topicErrorResponses(
   topics: readonly {
     readonly name: string;
     readonly topicId?: string;

@@ -6,7 +6,7 @@ import { errorCode, type Int64 } from "@samsa/protocol";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { recordsOf, refusedTopics, type TopicResponse, type TopicToCommit } from "./topics-to-commit.ts";
+import { recordsOf, type TopicResponse, type TopicToCommit, topicErrorResponses } from "./topics-to-commit.ts";
 
 export interface TransactionOffsets {
   readonly producerId: Int64;
@@ -22,11 +22,11 @@ export const txnOffsetCommit: CoordinatorOperation<GroupState, GroupRecord, Tran
   handle(state, request, context) {
     const { groupId, topics, producerId, producerEpoch } = request;
     const error = checkCommit(state, request, context);
-    if (error !== errorCode.NONE) return { records: [], response: refusedTopics(topics, error) };
+    if (error !== errorCode.NONE) return { records: [], response: topicErrorResponses(topics, error) };
     const { records, topics: response } = recordsOf(state, groupId, topics);
     return { records, response, producer: { producerId: Number(producerId), producerEpoch }, isDivisible: true };
   },
-  refuse: ({ topics }, error) => refusedTopics(topics, error),
+  refuse: ({ topics }, error) => topicErrorResponses(topics, error),
 };
 
 /** From this version on, producers know the error codes for missing groups and stale member epochs. */

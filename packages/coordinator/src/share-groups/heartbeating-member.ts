@@ -54,7 +54,7 @@ function epochError({ epoch: known, previousEpoch }: ShareMember, epoch: number)
 }
 
 /** Returns the member updated with this heartbeat. Omitted fields do not change. */
-export function withHeartbeat(
+export function memberAfterHeartbeat(
   member: ShareMember,
   { rackId, subscribedTopicNames: names }: ShareGroupHeartbeatRequest,
   { clientId, clientHost }: RequestContext,

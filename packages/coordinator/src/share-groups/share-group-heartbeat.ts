@@ -11,16 +11,19 @@ import type { GroupRecord } from "../groups/group-record.ts";
 import { memberEpoch } from "../groups/members/member-epoch.ts";
 import { topicPartitions } from "../groups/partition-epochs.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { findGroup, findMember, validateHeartbeat, withHeartbeat } from "./heartbeating-member.ts";
+import { findGroup, findMember, memberAfterHeartbeat, validateHeartbeat } from "./heartbeating-member.ts";
 import { removeMember, setSessionTimeout } from "./member-sessions.ts";
 import { ShareGroup } from "./share-group.ts";
-import { initializeMissing, type NewState } from "./states/initialize-missing.ts";
+import {
+  initializeMissingShareStates,
+  type SharePartitionToInitialize,
+} from "./states/initialize-missing-share-states.ts";
 import { updateMember } from "./update-member.ts";
 
 export interface ShareHeartbeatResponse {
   readonly response: ShareGroupHeartbeatResponse;
   /** The state that the share coordinator must initialize. */
-  readonly newStates: readonly NewState[];
+  readonly newStates: readonly SharePartitionToInitialize[];
 }
 
 export const shareGroupHeartbeat: CoordinatorOperation<
@@ -63,10 +66,10 @@ function heartbeat(
   if (isError(group)) return group;
   const before = findMember(group, request);
   if (isError(before)) return before;
-  const member = withHeartbeat(before, request, context);
+  const member = memberAfterHeartbeat(before, request, context);
   const topicNames = group.topicNamesWith(member);
   const updated = updateMember({ state, group, before, member, topicNames }, change);
-  const newStates = initializeMissing(state, group, { epoch: updated.groupEpoch, topicNames }, change);
+  const newStates = initializeMissingShareStates(state, group, { epoch: updated.groupEpoch, topicNames }, change);
   change.whenAppended(() => setSessionTimeout(state, group.id, member.id));
   const { assigned } = updated.member;
   // A member sends all fields if it may have missed a response.

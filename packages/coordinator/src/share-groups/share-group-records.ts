@@ -20,7 +20,7 @@ export function epochRecord(groupId: string, epoch: number, metadataHash: Int64)
   return { type: "ShareGroupMetadata", key: { groupId }, value: { epoch, metadataHash } };
 }
 
-export function targetRecord(groupId: string, memberId: string, target: Assignment): ShareGroupRecord {
+export function targetAssignmentRecord(groupId: string, memberId: string, target: Assignment): ShareGroupRecord {
   const value = { topicPartitions: topicPartitions(target) };
   return { type: "ShareGroupTargetAssignmentMember", key: { groupId, memberId }, value };
 }

@@ -2,7 +2,7 @@
  * A share group: several members consume the same partition at the same time, but different records (KIP-932). The
  * group's coordinator assigns the partitions; the partition's leader tracks which member has which record.
  *
- * The group, target and member epochs work as in groups/heartbeat-group.ts. A member gets its new partitions at once,
+ * The group, target and member epochs work as in groups/modern-group.ts. A member gets its new partitions at once,
  * since no member has to release them first.
  *
  * Invariant: recorded state is only changed by replaying records.
@@ -11,11 +11,11 @@ import type { TopicsImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import { type Assignment, isSameSet, noAssignment } from "../groups/assignment.ts";
 import type { Group } from "../groups/group.ts";
-import { firstEpoch, noTarget } from "../groups/heartbeat-group.ts";
 import { memberEpoch } from "../groups/members/member-epoch.ts";
+import { emptyTargetAssignment, firstEpoch } from "../groups/modern-group.ts";
 import { groupTombstones, memberTombstones, type ShareGroupRecord } from "./share-group-records.ts";
 import { assignmentOf, newMember, type ShareMember, withAssignment, withMetadata } from "./share-member.ts";
-import { fromRecord, type StateTopics } from "./states/state-topics.ts";
+import { fromRecord, type StatePartitionMetadata } from "./states/state-topics.ts";
 
 export class ShareGroup implements Group {
   readonly type = "share";
@@ -27,7 +27,7 @@ export class ShareGroup implements Group {
   readonly members = new Map<string, ShareMember>();
   readonly targets = new Map<string, Assignment>();
   /** Undefined if nothing was initialized yet, or everything is deleted. */
-  states: StateTopics | undefined;
+  states: StatePartitionMetadata | undefined;
   /** Not in the log: the topics for which the hash was last computed. */
   checkedTopics: TopicsImage | undefined;
   #topicNames: ReadonlySet<string> | undefined;
@@ -77,7 +77,9 @@ export class ShareGroup implements Group {
       case "ShareGroupTargetAssignmentMetadata": {
         const { value } = record;
         this.target =
-          value === null ? noTarget : { epoch: value.assignmentEpoch, timestampMs: Number(value.assignmentTimestamp) };
+          value === null
+            ? emptyTargetAssignment
+            : { epoch: value.assignmentEpoch, timestampMs: Number(value.assignmentTimestamp) };
         return;
       }
       case "ShareGroupTargetAssignmentMember":

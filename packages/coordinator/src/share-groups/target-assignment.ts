@@ -2,18 +2,18 @@
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { type Assignment, isSameAssignment, isSameSet, noAssignment } from "../groups/assignment.ts";
 import type { GroupChange } from "../groups/group-change.ts";
-import { isTargetDue, recordTarget, type TargetAssignmentFormat } from "../groups/group-target.ts";
+import { isAssignmentDue, recordTargetAssignment, type TargetAssignmentFormat } from "../groups/group-target.ts";
 import { inHashOrder } from "../runtime/hash-order.ts";
 import { javaHash } from "../runtime/java-hash.ts";
 import { simpleAssignment } from "./assignor/simple-assignor.ts";
 import type { ShareGroup } from "./share-group.ts";
-import { targetEpochRecord, targetRecord } from "./share-group-records.ts";
+import { targetAssignmentRecord, targetEpochRecord } from "./share-group-records.ts";
 import type { ShareMember } from "./share-member.ts";
 
 const form: TargetAssignmentFormat<Assignment> = {
   nothing: noAssignment,
   isSame: isSameAssignment,
-  ofMember: targetRecord,
+  ofMember: targetAssignmentRecord,
   ofGroup: targetEpochRecord,
 };
 
@@ -24,21 +24,21 @@ export interface MemberInGroup {
   readonly member: ShareMember;
 }
 
-export interface Target {
+export interface TargetAssignment {
   readonly epoch: number;
   readonly assignment: Assignment;
 }
 
 /** Returns the member's target assignment, which is recomputed for a new group epoch. */
-export function targetFor(where: MemberInGroup, groupEpoch: number, change: GroupChange): Target {
+export function targetAssignmentFor(where: MemberInGroup, groupEpoch: number, change: GroupChange): TargetAssignment {
   const { state, group, member } = where;
   const { epoch } = group.target;
   const { assignmentIntervalMs } = state.settings().shareGroup(group.id);
-  if (epoch >= groupEpoch || !isTargetDue(state, group, assignmentIntervalMs))
+  if (epoch >= groupEpoch || !isAssignmentDue(state, group, assignmentIntervalMs))
     return { epoch, assignment: group.targets.get(member.id) ?? noAssignment };
   const members = [...[...group.members.values()].filter(({ id }) => id !== member.id), member];
   const assignment = assign(where, members);
-  recordTarget(state, group, { epoch: groupEpoch, members, assignment }, form, change);
+  recordTargetAssignment(state, group, { epoch: groupEpoch, members, assignment }, form, change);
   return { epoch: groupEpoch, assignment: assignment.get(member.id) ?? noAssignment };
 }
 

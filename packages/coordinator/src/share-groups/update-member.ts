@@ -7,7 +7,7 @@ import type { GroupChange } from "../groups/group-change.ts";
 import { updateGroupEpoch } from "../groups/group-epoch.ts";
 import { currentAssignmentRecord, epochRecord, memberRecord } from "./share-group-records.ts";
 import { isSameMetadata, type ShareMember } from "./share-member.ts";
-import { type MemberInGroup, targetFor } from "./target-assignment.ts";
+import { type MemberInGroup, targetAssignmentFor } from "./target-assignment.ts";
 
 export interface MemberUpdate extends MemberInGroup {
   readonly before: ShareMember;
@@ -24,7 +24,7 @@ export function updateMember(update: MemberUpdate, change: GroupChange): Updated
   const { group, before, member } = update;
   if (!isSameMetadata(before, member)) change.records.push(memberRecord(group.id, member));
   const groupEpoch = updateEpoch(update, change);
-  const target = targetFor(update, groupEpoch, change);
+  const target = targetAssignmentFor(update, groupEpoch, change);
   const isAtTarget = member.epoch === target.epoch;
   if (isAtTarget && groupEpoch === group.epoch) return { member, groupEpoch };
   const assigned = subscriptionOf(update, target.assignment);

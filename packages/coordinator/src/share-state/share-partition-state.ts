@@ -56,7 +56,7 @@ export function withSnapshot(
 }
 
 export function withUpdate(before: SharePartitionState, value: ShareUpdateValue): SharePartitionState {
-  const startOffset = laterStartOffset(before, toOffset(value.startOffset));
+  const startOffset = maxStartOffset(before, toOffset(value.startOffset));
   const leaderEpoch = value.leaderEpoch === unchanged ? before.leaderEpoch : value.leaderEpoch;
   return {
     ...before,
@@ -71,7 +71,7 @@ export function withUpdate(before: SharePartitionState, value: ShareUpdateValue)
 
 const unchanged = -1;
 
-export function laterStartOffset(before: SharePartitionState, startOffset: number): number {
+export function maxStartOffset(before: SharePartitionState, startOffset: number): number {
   return startOffset === unchanged ? before.startOffset : startOffset;
 }
 

@@ -2,7 +2,7 @@
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { combinedBatches } from "./combined-batches.ts";
-import { laterStartOffset, type SharePartitionState, snapshotOf } from "./share-partition-state.ts";
+import { maxStartOffset, type SharePartitionState, snapshotOf } from "./share-partition-state.ts";
 import type { ShareState } from "./share-state.ts";
 import { fromShareStateBatches, type ShareStateRecord } from "./share-state-record.ts";
 import type { SharePartitionKey, ShareStateUpdate } from "./share-state-store.ts";
@@ -43,7 +43,7 @@ export function stateChangeRecord(
   { startOffset, finishedCount, leaderEpoch, batches }: Omit<ShareStateUpdate, "stateEpoch">,
 ): ShareStateRecord {
   if (before.updates >= outside.settings().updatesPerSnapshot) {
-    const start = laterStartOffset(before, startOffset);
+    const start = maxStartOffset(before, startOffset);
     const nowMs = services.nowMs();
     return snapshotOf({
       ...before,

@@ -7,7 +7,7 @@ import { GroupChange } from "../groups/group-change.ts";
 import { StreamsGroup } from "./streams-group.ts";
 import { assignTasks } from "./target-assignment.ts";
 
-export function isDelayed({ services }: GroupState, groupId: string): boolean {
+export function isInitialRebalanceDelayed({ services }: GroupState, groupId: string): boolean {
   return services.isScheduled(timerKey(groupId));
 }
 

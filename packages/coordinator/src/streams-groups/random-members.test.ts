@@ -12,7 +12,7 @@ import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import { CoordinatorTestBed } from "../runtime/test-bed.ts";
 import { streamsGroupHeartbeat } from "./streams-group-heartbeat.ts";
-import { fromLists, noTasks, type TaskSet, type Tasks, toLists } from "./tasks.ts";
+import { noTasks, type TaskSet, type Tasks, tasksFromLists, tasksToLists } from "./tasks.ts";
 
 const groupId = "g";
 const timeoutMs = 1_000_000;
@@ -111,7 +111,7 @@ class Member {
       if (error !== errorCode.NONE) return;
       this.#epoch = memberEpoch;
       if (activeTasks === null || standbyTasks === null || warmupTasks === null) return;
-      this.owned = fromLists({ activeTasks, standbyTasks, warmupTasks });
+      this.owned = tasksFromLists({ activeTasks, standbyTasks, warmupTasks });
     });
   }
 
@@ -131,7 +131,7 @@ class Member {
     return this.#world.bed.run(streamsGroupHeartbeat, {
       ...{ groupId, memberId: this.#id, memberEpoch, endpointInformationEpoch: 0, instanceId: null, rackId: null },
       ...{ rebalanceTimeoutMs: timeoutMs, processId: this.processId, topology: isJoining ? topology : null },
-      ...toLists(this.owned),
+      ...tasksToLists(this.owned),
       ...{ userEndpoint: null, clientTags: null, taskOffsets: null, taskEndOffsets: null, shutdownApplication: false },
     });
   }

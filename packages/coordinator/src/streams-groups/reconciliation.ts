@@ -9,13 +9,13 @@ import { memberState, type StreamsMember } from "./members/streams-member.ts";
 import type { TaskOwners } from "./task-owners.ts";
 import { includesAny, isEmpty, noOwnedTasks, type OwnedTasks, type TaskKind, type Tasks, taskKinds } from "./tasks.ts";
 
-export interface Target {
+export interface TargetAssignment {
   readonly epoch: number;
   readonly tasks: Tasks;
 }
 
 export interface Reconciliation {
-  readonly target: Target;
+  readonly target: TargetAssignment;
   /** The tasks that the member reports; null if the request does not include them. */
   readonly owned: Tasks | null;
   readonly owners: TaskOwners;

@@ -10,7 +10,7 @@ import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
 import { StreamsGroup } from "./streams-group.ts";
-import { noTasks, toLists } from "./tasks.ts";
+import { noTasks, tasksToLists } from "./tasks.ts";
 import { type Subtopology, sortedSubtopologies, type Topology } from "./topology/topology.ts";
 
 /** Topology descriptions need a plug-in (KIP-1331), which is not supported. */
@@ -65,8 +65,8 @@ function describedMember(group: StreamsGroup, member: StreamsMember): StreamsGro
     clientTags: Array.from(member.clientTags, ([key, value]) => ({ key, value })),
     taskOffsets: [],
     taskEndOffsets: [],
-    assignment: toLists(member.assigned),
-    targetAssignment: toLists(group.targets.get(member.id) ?? noTasks),
+    assignment: tasksToLists(member.assigned),
+    targetAssignment: tasksToLists(group.targets.get(member.id) ?? noTasks),
     isClassic: false,
   };
 }

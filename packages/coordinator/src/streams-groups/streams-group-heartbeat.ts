@@ -14,14 +14,14 @@ import { memberEpoch } from "../groups/members/member-epoch.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
 import { endpointPartitions } from "./endpoint-partitions.ts";
 import { leaveStreamsGroup } from "./leave-streams-group.ts";
-import { findGroup, findMember, withHeartbeat } from "./members/heartbeating-member.ts";
+import { findGroup, findMember, memberAfterHeartbeat } from "./members/heartbeating-member.ts";
 import { setSessionTimeout } from "./members/member-deadlines.ts";
 import { isSameMetadata, type StreamsMember } from "./members/streams-member.ts";
-import { type MemberUpdate, reconcile, targetFor, updateEpoch } from "./members/update-member.ts";
+import { type MemberUpdate, reconcile, targetAssignmentFor, updateEpoch } from "./members/update-member.ts";
 import { type GroupStatus, statusCode } from "./statuses.ts";
 import type { StreamsGroup } from "./streams-group.ts";
 import { memberRecord } from "./streams-group-records.ts";
-import { fromLists, isSameOwnedTasks, isSameTasks, type Tasks, toLists } from "./tasks.ts";
+import { isSameOwnedTasks, isSameTasks, type Tasks, tasksFromLists, tasksToLists } from "./tasks.ts";
 import type { ConfiguredTopology } from "./topology/configured-topology.ts";
 import { updateTopology } from "./topology/update-topology.ts";
 import { validateHeartbeat } from "./validate-heartbeat.ts";
@@ -70,7 +70,7 @@ function heartbeat(
   const owned = ownedOf(request);
   const before = findMember(group, request, owned);
   if (isError(before)) return before;
-  const member = withHeartbeat(before, request, context);
+  const member = memberAfterHeartbeat(before, request, context);
   const hasChanged = !group.members.has(member.id) || !isSameMetadata(before, member);
   if (hasChanged) change.records.push(memberRecord(group.id, member));
   const updated = updateTopology(state, group, request.topology, change);
@@ -79,7 +79,7 @@ function heartbeat(
   if (error !== undefined) return error;
   const update: MemberUpdate = { state, group, member, hasChanged: hasChanged, ...updated };
   const statuses = staleStatus(group, member);
-  const target = targetFor(update, updateEpoch(update, change), statuses, change);
+  const target = targetAssignmentFor(update, updateEpoch(update, change), statuses, change);
   const next = reconcile(update, target, owned, change);
   if (isError(next)) return next;
   change.whenAppended(() => setSessionTimeout(state, group.id, member.id));
@@ -97,7 +97,7 @@ function heartbeat(
       taskOffsetIntervalMs: settings.taskOffsetIntervalMs,
       acceptableRecoveryLag: settings.acceptableRecoveryLag,
       status: statuses,
-      ...(hasOtherTasks || hasMissedTasks(next, owned) ? toLists(next.assigned) : {}),
+      ...(hasOtherTasks || hasMissedTasks(next, owned) ? tasksToLists(next.assigned) : {}),
       ...endpoints(update, next, { hasOtherTasks, knownEpoch: request.endpointInformationEpoch }, change),
     },
     topicsToCreate: updated.configured.topicsToCreate,
@@ -107,7 +107,7 @@ function heartbeat(
 /** Returns null if the request does not include the member's tasks. */
 function ownedOf({ activeTasks, standbyTasks, warmupTasks }: StreamsGroupHeartbeatRequest): Tasks | null {
   if (activeTasks === null || standbyTasks === null || warmupTasks === null) return null;
-  return fromLists({ activeTasks, standbyTasks, warmupTasks });
+  return tasksFromLists({ activeTasks, standbyTasks, warmupTasks });
 }
 
 /**

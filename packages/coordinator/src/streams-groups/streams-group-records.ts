@@ -2,7 +2,7 @@
 import type { Int64 } from "@samsa/protocol";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
-import { type OwnedTasks, type Tasks, taskIds, toLists } from "./tasks.ts";
+import { type OwnedTasks, type Tasks, taskIds, tasksToLists } from "./tasks.ts";
 import type { Topology } from "./topology/topology.ts";
 
 export type StreamsGroupRecord = Extract<GroupRecord, { type: `StreamsGroup${string}` }>;
@@ -52,8 +52,8 @@ export function epochRecord(groupId: string, groupEpoch: GroupEpoch): StreamsGro
   };
 }
 
-export function targetRecord(groupId: string, memberId: string, target: Tasks): StreamsGroupRecord {
-  return { type: "StreamsGroupTargetAssignmentMember", key: { groupId, memberId }, value: toLists(target) };
+export function targetAssignmentRecord(groupId: string, memberId: string, target: Tasks): StreamsGroupRecord {
+  return { type: "StreamsGroupTargetAssignmentMember", key: { groupId, memberId }, value: tasksToLists(target) };
 }
 
 export function targetEpochRecord(

@@ -4,7 +4,7 @@
  */
 import type { TopicsImage } from "@samsa/metadata/image";
 import type { CommittedTopic } from "../groups/group.ts";
-import { HeartbeatGroup } from "../groups/heartbeat-group.ts";
+import { ModernGroup } from "../groups/modern-group.ts";
 import {
   isReconciled,
   newMember,
@@ -15,11 +15,11 @@ import {
 } from "./members/streams-member.ts";
 import { groupTombstones, memberTombstones, type StreamsGroupRecord } from "./streams-group-records.ts";
 import { TaskOwners } from "./task-owners.ts";
-import { fromLists, noOwnedTasks, type Tasks } from "./tasks.ts";
+import { noOwnedTasks, type Tasks, tasksFromLists } from "./tasks.ts";
 import type { ConfiguredTopology } from "./topology/configured-topology.ts";
 import { subtopologyBySource, type Topology } from "./topology/topology.ts";
 
-export class StreamsGroup extends HeartbeatGroup<StreamsMember> {
+export class StreamsGroup extends ModernGroup<StreamsMember> {
   readonly type = "streams";
   validatedTopologyEpoch = 0;
   /** The settings that the assignor last used, by name. */
@@ -61,7 +61,7 @@ export class StreamsGroup extends HeartbeatGroup<StreamsMember> {
         return;
       case "StreamsGroupTargetAssignmentMember":
         if (record.value === null) this.targets.delete(record.key.memberId);
-        else this.targets.set(record.key.memberId, fromLists(record.value));
+        else this.targets.set(record.key.memberId, tasksFromLists(record.value));
         return;
       case "StreamsGroupMemberMetadata":
       case "StreamsGroupCurrentMemberAssignment":

@@ -1,11 +1,11 @@
 /** The target assignment of a streams group. */
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupChange } from "../groups/group-change.ts";
-import { recordTarget, type TargetAssignmentFormat } from "../groups/group-target.ts";
+import { recordTargetAssignment, type TargetAssignmentFormat } from "../groups/group-target.ts";
 import { assignSticky } from "./assignor/sticky-assignor.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
 import type { StreamsGroup } from "./streams-group.ts";
-import { targetEpochRecord, targetRecord } from "./streams-group-records.ts";
+import { targetAssignmentRecord, targetEpochRecord } from "./streams-group-records.ts";
 import { isSameTasks, noTasks, type Tasks } from "./tasks.ts";
 import type { ConfiguredTopology } from "./topology/configured-topology.ts";
 
@@ -15,7 +15,7 @@ export const standbyReplicasConfig = "num.standby.replicas";
 const form: TargetAssignmentFormat<Tasks> = {
   nothing: noTasks,
   isSame: isSameTasks,
-  ofMember: targetRecord,
+  ofMember: targetAssignmentRecord,
   ofGroup: targetEpochRecord,
 };
 
@@ -35,7 +35,7 @@ export function assignTasks(
   change: GroupChange,
 ): ReadonlyMap<string, Tasks> {
   const assignment = assign(group, toAssign);
-  recordTarget(state, group, { ...toAssign, assignment }, form, change);
+  recordTargetAssignment(state, group, { ...toAssign, assignment }, form, change);
   return assignment;
 }
 

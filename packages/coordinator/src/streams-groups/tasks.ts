@@ -36,7 +36,7 @@ export interface TaskLists {
   readonly warmupTasks: readonly TaskIds[];
 }
 
-export function fromLists({ activeTasks, standbyTasks, warmupTasks }: TaskLists): Tasks {
+export function tasksFromLists({ activeTasks, standbyTasks, warmupTasks }: TaskLists): Tasks {
   return { active: taskSet(activeTasks), standby: taskSet(standbyTasks), warmup: taskSet(warmupTasks) };
 }
 
@@ -49,7 +49,7 @@ function taskSet(lists: readonly TaskIds[]): TaskSet {
   return tasks;
 }
 
-export function toLists(tasks: Tasks | OwnedTasks) {
+export function tasksToLists(tasks: Tasks | OwnedTasks) {
   return {
     activeTasks: taskIds(tasks.active),
     standbyTasks: taskIds(tasks.standby),

@@ -3,7 +3,7 @@ import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { differenceOf, type PartitionSet } from "./partition-set.ts";
 import { clientErrorOf } from "./refusal.ts";
-import { isEnding, type Transaction, withPartitions } from "./transaction.ts";
+import { isWritingMarkers, type Transaction, withPartitions } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionState } from "./transaction-state.ts";
 
@@ -34,7 +34,7 @@ export const addPartitions: CoordinatorOperation<TransactionState, TransactionRe
 function problem(transaction: Transaction | undefined, request: TransactionPartitions): number {
   if (transaction === undefined) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   // Checked first: ending a transaction may increase the epoch, and the producer would then seem to be fenced.
-  if (isEnding(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
+  if (isWritingMarkers(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
   if (transaction.producerId !== request.producerId) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   return transaction.producerEpoch === request.producerEpoch ? errorCode.NONE : errorCode.PRODUCER_FENCED;
 }

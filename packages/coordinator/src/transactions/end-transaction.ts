@@ -14,11 +14,11 @@ import { clientErrorOf, fencedErrorFor } from "./refusal.ts";
 import {
   completeTransaction,
   epochBumpVersion,
-  isEnding,
   isLastEpoch,
-  notSet,
+  isWritingMarkers,
   prepareEnd,
   type Transaction,
+  unsetValue,
 } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionState } from "./transaction-state.ts";
@@ -51,7 +51,8 @@ function end(
   isRaised: boolean,
 ): CoordinatorResult<TransactionRecord, Response> {
   const nowMs = state.services.nowMs();
-  const nextProducerId = isRaised && isLastEpoch(transaction.producerEpoch) ? state.outside.nextProducerId() : notSet;
+  const nextProducerId =
+    isRaised && isLastEpoch(transaction.producerEpoch) ? state.outside.nextProducerId() : unsetValue;
   if (nextProducerId === undefined) return { records: [], response: failed(errorCode.COORDINATOR_LOAD_IN_PROGRESS) };
   const version = isRaised ? epochBumpVersion : 0;
   const next = prepareEnd(transaction, { isCommit, version, nextProducerId, nowMs });
@@ -60,25 +61,25 @@ function end(
 
 /** The response has the producer id and epoch for the next transaction. */
 function response(transaction: Transaction | undefined): Response {
-  const { producerId, producerEpoch } = transaction ?? { producerId: notSet, producerEpoch: notSet };
+  const { producerId, producerEpoch } = transaction ?? { producerId: unsetValue, producerEpoch: unsetValue };
   return { errorCode: errorCode.NONE, producerId, producerEpoch };
 }
 
 function failed(error: number): Response {
-  return { errorCode: error, producerId: notSet, producerEpoch: notSet };
+  return { errorCode: error, producerId: unsetValue, producerEpoch: unsetValue };
 }
 
 function judge(transaction: Transaction | undefined, request: EndTxnRequest): Decision {
   if (transaction?.producerId !== request.producerId) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (transaction.producerEpoch !== request.producerEpoch) return errorCode.PRODUCER_FENCED;
-  if (isEnding(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
+  if (isWritingMarkers(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
   if (transaction.status === "Ongoing") return "end";
   return hasEndedAs(transaction, request) ? errorCode.NONE : errorCode.INVALID_TXN_STATE;
 }
 
 function judgeRaised(transaction: Transaction | undefined, request: EndTxnRequest): Decision {
   if (transaction === undefined) return errorCode.INVALID_PRODUCER_ID_MAPPING;
-  if (isEnding(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
+  if (isWritingMarkers(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
   const isOfProducerBefore = isLastOfProducerBefore(transaction, request);
   if (transaction.producerId !== request.producerId && !isOfProducerBefore)
     return errorCode.INVALID_PRODUCER_ID_MAPPING;

@@ -11,7 +11,14 @@ import type { InitProducerIdResponse } from "@samsa/protocol/messages/init-produ
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import { abortAndFence } from "./abort-and-fence.ts";
 import { clientErrorOf, fencedErrorFor } from "./refusal.ts";
-import { isEnding, isLastEpoch, newTransaction, notSet, type Transaction, withNewProducer } from "./transaction.ts";
+import {
+  isLastEpoch,
+  isWritingMarkers,
+  newTransaction,
+  type Transaction,
+  unsetValue,
+  withNewProducer,
+} from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionState } from "./transaction-state.ts";
 
@@ -33,7 +40,7 @@ export const initTransactionalProducerId: CoordinatorOperation<
     });
     const transaction = knownOrNew(state, request.transactionalId ?? "");
     if (transaction === undefined) return refused(errorCode.COORDINATOR_LOAD_IN_PROGRESS);
-    if (isEnding(transaction)) return refused(errorCode.CONCURRENT_TRANSACTIONS);
+    if (isWritingMarkers(transaction)) return refused(errorCode.CONCURRENT_TRANSACTIONS);
     if (!mayGoOn(transaction, request)) return refused(errorCode.PRODUCER_FENCED);
     if (transaction.status === "Ongoing") {
       const aborted = abortAndFence(state, transaction);
@@ -49,7 +56,7 @@ export const initTransactionalProducerId: CoordinatorOperation<
 };
 
 function failed(error: number): Response {
-  return { errorCode: error, producerId: notSet, producerEpoch: notSet };
+  return { errorCode: error, producerId: unsetValue, producerEpoch: unsetValue };
 }
 
 function knownOrNew(state: TransactionState, transactionalId: string): Transaction | undefined {
@@ -61,7 +68,7 @@ function knownOrNew(state: TransactionState, transactionalId: string): Transacti
 
 /** Whether the producer id and epoch in the request, if any, are those of the last producer. */
 function mayGoOn(transaction: Transaction, { producerId, producerEpoch }: InitProducerIdRequest): boolean {
-  if (producerId === notSet || transaction.producerEpoch === notSet || producerId === transaction.producerId)
+  if (producerId === unsetValue || transaction.producerEpoch === unsetValue || producerId === transaction.producerId)
     return true;
   return producerId === transaction.previousProducerId && isLastEpoch(producerEpoch);
 }
@@ -74,15 +81,15 @@ function nextProducer(
 ): Transaction | number {
   const { producerId, producerEpoch, lastProducerEpoch } = transaction;
   const { transactionTimeoutMs: timeoutMs, producerEpoch: claimedEpoch } = request;
-  const isNew = request.producerId === notSet;
+  const isNew = request.producerId === unsetValue;
   const nowMs = state.services.nowMs();
-  const isCurrent = producerEpoch === notSet || claimedEpoch === producerEpoch;
+  const isCurrent = producerEpoch === unsetValue || claimedEpoch === producerEpoch;
   if (!isNew && !isCurrent) {
     if (claimedEpoch !== lastProducerEpoch) return errorCode.PRODUCER_FENCED;
     // The request is a retry after a lost response.
     return withNewProducer(transaction, { producerId, producerEpoch, lastProducerEpoch, timeoutMs }, nowMs);
   }
-  const last = isNew ? notSet : producerEpoch;
+  const last = isNew ? unsetValue : producerEpoch;
   if (!isLastEpoch(producerEpoch)) {
     const next = { producerId, producerEpoch: producerEpoch + 1, lastProducerEpoch: last, timeoutMs };
     return withNewProducer(transaction, next, nowMs);

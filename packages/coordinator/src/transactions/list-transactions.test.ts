@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import type { ListTransactionsRequest } from "@samsa/protocol/messages/list-transactions-request";
-import { transactionFilter, unknownStates } from "./list-transactions.ts";
+import { transactionFilter, unknownStateFilters } from "./list-transactions.ts";
 import { partitionSet } from "./partition-set.ts";
 import { newTransaction, withPartitions } from "./transaction.ts";
 
@@ -31,6 +31,6 @@ test("ListTransactions filters by state, producer id, duration and pattern, alon
 });
 
 test("ListTransactions reports unknown states and an invalid pattern", async () => {
-  assert.deepEqual(unknownStates({ ...everything, stateFilters: ["Dead", "ongoing", "x"] }), ["ongoing", "x"]);
+  assert.deepEqual(unknownStateFilters({ ...everything, stateFilters: ["Dead", "ongoing", "x"] }), ["ongoing", "x"]);
   assert.equal(await transactionFilter({ ...everything, transactionalIdPattern: "(" }), undefined);
 });

@@ -34,7 +34,7 @@ export const listTransactions: CoordinatorOperation<
 };
 
 /** Returns the state names in the filter that do not exist. */
-export function unknownStates({ stateFilters }: ListTransactionsRequest): string[] {
+export function unknownStateFilters({ stateFilters }: ListTransactionsRequest): string[] {
   return stateFilters.filter((name) => !transactionStatuses.some((status) => status === name));
 }
 

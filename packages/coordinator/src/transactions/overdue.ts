@@ -1,7 +1,7 @@
 /** Periodic cleanup: aborts transactions that have timed out, and removes transactional ids that have expired. */
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import { abortAndFence } from "./abort-and-fence.ts";
-import { isEnding, type Transaction } from "./transaction.ts";
+import { isWritingMarkers, type Transaction } from "./transaction.ts";
 import { type TransactionRecord, tombstoneOf } from "./transaction-record.ts";
 import type { TransactionState } from "./transaction-state.ts";
 
@@ -24,7 +24,7 @@ export function removeExpired(state: TransactionState): CoordinatorResult<Transa
   const unusedSinceMs = state.services.nowMs() - state.outside.settings().expirationMs;
   const records: TransactionRecord[] = [];
   for (const transaction of state.all()) {
-    const isAtRest = transaction.status !== "Ongoing" && !isEnding(transaction);
+    const isAtRest = transaction.status !== "Ongoing" && !isWritingMarkers(transaction);
     if (isAtRest && transaction.lastUpdateMs <= unusedSinceMs) records.push(tombstoneOf(transaction));
   }
   return { records, response: undefined, isDivisible: true };

@@ -4,7 +4,7 @@ import { transactionLogKey } from "@samsa/protocol/messages/transaction-log-key"
 import { type TransactionLogValue, transactionLogValue } from "@samsa/protocol/messages/transaction-log-value";
 import { createRecordSerde, type RecordOf, type RecordSerde } from "../runtime/record-serde.ts";
 import { partitionSet } from "./partition-set.ts";
-import { notSet, type Transaction, transactionStatuses } from "./transaction.ts";
+import { type Transaction, transactionStatuses, unsetValue } from "./transaction.ts";
 
 const kinds = {
   TransactionLog: { key: transactionLogKey, value: transactionLogValue, valueVersion: 1 },
@@ -14,7 +14,7 @@ export type TransactionRecord = RecordOf<typeof kinds>;
 
 const oldVersion = 0;
 /** Defaults for the fields that the old version of values lacks. */
-const notInOldVersion = { previousProducerId: notSet, nextProducerId: notSet, clientTransactionVersion: 0 };
+const notInOldVersion = { previousProducerId: unsetValue, nextProducerId: unsetValue, clientTransactionVersion: 0 };
 
 /**
  * Brokers before `transaction.version` 1 can only read the old version of values, so that is written until the feature
@@ -43,7 +43,7 @@ export function recordOf(transaction: Transaction): TransactionRecord {
       previousProducerId: transaction.previousProducerId,
       nextProducerId: transaction.nextProducerId,
       producerEpoch: transaction.producerEpoch,
-      nextProducerEpoch: notSet,
+      nextProducerEpoch: unsetValue,
       transactionTimeoutMs: transaction.timeoutMs,
       transactionStatus: transactionStatuses.indexOf(status),
       transactionPartitions:
@@ -72,7 +72,7 @@ export function transactionOf(transactionalId: string, value: TransactionLogValu
     producerEpoch: value.producerEpoch,
     previousProducerId: Number(value.previousProducerId),
     nextProducerId: Number(value.nextProducerId),
-    lastProducerEpoch: notSet,
+    lastProducerEpoch: unsetValue,
     timeoutMs: value.transactionTimeoutMs,
     status,
     partitions: partitionSet(partitions.map(({ topic: name, partitionIds }) => ({ name, partitions: partitionIds }))),

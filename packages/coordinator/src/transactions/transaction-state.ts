@@ -8,7 +8,7 @@ import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState } from "../runtime/coordinator-state.ts";
 import { MarkerWriter } from "./marker-writer.ts";
 import { abortTimedOutTransactions, removeExpired } from "./overdue.ts";
-import { isEnding, type Transaction } from "./transaction.ts";
+import { isWritingMarkers, type Transaction } from "./transaction.ts";
 import { recordOf, type TransactionRecord, transactionOf } from "./transaction-record.ts";
 import type { TransactionServices } from "./transaction-services.ts";
 
@@ -50,7 +50,7 @@ export class TransactionState implements CoordinatorState<TransactionRecord> {
         for (const transaction of next) this.#transactions.set(transaction.transactionalId, transaction);
       },
       committed: () => {
-        for (const transaction of next) if (isEnding(transaction)) this.#markers.write(transaction);
+        for (const transaction of next) if (isWritingMarkers(transaction)) this.#markers.write(transaction);
       },
     };
   }
@@ -64,7 +64,7 @@ export class TransactionState implements CoordinatorState<TransactionRecord> {
   endTransaction(): void {}
 
   loaded(): void {
-    for (const transaction of this.all()) if (isEnding(transaction)) this.#markers.write(transaction);
+    for (const transaction of this.all()) if (isWritingMarkers(transaction)) this.#markers.write(transaction);
     const { timeoutCheckIntervalMs, expirationCheckIntervalMs } = this.outside.settings();
     this.#every("timeouts", timeoutCheckIntervalMs, () => abortTimedOutTransactions(this));
     this.#every("expiration", expirationCheckIntervalMs, () => removeExpired(this));

@@ -42,7 +42,7 @@ export interface Transaction {
   readonly version: number;
 }
 
-export const notSet = -1;
+export const unsetValue = -1;
 /** From this version on, ending a transaction increases the epoch. */
 export const epochBumpVersion = 2;
 /** The highest possible epoch. Producers only get lower ones, so that the last one can still be fenced. */
@@ -54,7 +54,7 @@ export function isLastEpoch(epoch: number): boolean {
 }
 
 /** Whether markers are being written; the transaction cannot change until that is done. */
-export function isEnding({ status }: Transaction): boolean {
+export function isWritingMarkers({ status }: Transaction): boolean {
   return status === "PrepareCommit" || status === "PrepareAbort";
 }
 
@@ -64,9 +64,9 @@ function changed(transaction: Transaction, nowMs: number, changes: Partial<Trans
 
 export function newTransaction(transactionalId: string, producerId: number): Transaction {
   return {
-    ...{ transactionalId, producerId, previousProducerId: notSet, nextProducerId: notSet },
-    ...{ producerEpoch: notSet, lastProducerEpoch: notSet, timeoutMs: 0, version: 0 },
-    ...{ status: "Empty", partitions: noPartitions, startMs: notSet, lastUpdateMs: notSet },
+    ...{ transactionalId, producerId, previousProducerId: unsetValue, nextProducerId: unsetValue },
+    ...{ producerEpoch: unsetValue, lastProducerEpoch: unsetValue, timeoutMs: 0, version: 0 },
+    ...{ status: "Empty", partitions: noPartitions, startMs: unsetValue, lastUpdateMs: unsetValue },
   };
 }
 
@@ -74,7 +74,7 @@ type ProducerOf = Pick<Transaction, "producerId" | "producerEpoch" | "lastProduc
 
 /** Returns the state with a new producer, which fences any with another epoch. */
 export function withNewProducer(transaction: Transaction, producer: ProducerOf, nowMs: number): Transaction {
-  return changed(transaction, nowMs, { ...producer, status: "Empty", partitions: noPartitions, startMs: notSet });
+  return changed(transaction, nowMs, { ...producer, status: "Empty", partitions: noPartitions, startMs: unsetValue });
 }
 
 export function withPartitions(
@@ -119,7 +119,7 @@ export function prepareAbortAndFence(
 ): Transaction {
   const aborting = prepareEnd(transaction, { ...options, isCommit: false });
   if (options.version >= epochBumpVersion) return aborting;
-  return { ...aborting, producerEpoch: epochAfter(transaction.producerEpoch), lastProducerEpoch: notSet };
+  return { ...aborting, producerEpoch: epochAfter(transaction.producerEpoch), lastProducerEpoch: unsetValue };
 }
 
 function epochAfter(epoch: number): number {
@@ -132,7 +132,7 @@ export function completeTransaction(transaction: Transaction, nowMs: number): Tr
   return changed(transaction, nowMs, {
     status: status === "PrepareCommit" ? "CompleteCommit" : "CompleteAbort",
     partitions: noPartitions,
-    nextProducerId: notSet,
-    ...(nextProducerId === notSet ? {} : { producerId: nextProducerId, producerEpoch: 0 }),
+    nextProducerId: unsetValue,
+    ...(nextProducerId === unsetValue ? {} : { producerId: nextProducerId, producerEpoch: 0 }),
   });
 }

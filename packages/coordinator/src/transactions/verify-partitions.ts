@@ -6,7 +6,7 @@ import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { TransactionPartitions } from "./add-partitions.ts";
 import { differenceOf, noPartitions, type PartitionSet } from "./partition-set.ts";
-import { isEnding, type Transaction } from "./transaction.ts";
+import { isWritingMarkers, type Transaction } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionState } from "./transaction-state.ts";
 
@@ -35,5 +35,5 @@ export const verifyPartitions: CoordinatorOperation<
 function problem(transaction: Transaction | undefined, request: Omit<TransactionPartitions, "version">): number {
   if (transaction?.producerId !== request.producerId) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (transaction.producerEpoch !== request.producerEpoch) return errorCode.PRODUCER_FENCED;
-  return isEnding(transaction) ? errorCode.CONCURRENT_TRANSACTIONS : errorCode.NONE;
+  return isWritingMarkers(transaction) ? errorCode.CONCURRENT_TRANSACTIONS : errorCode.NONE;
 }

@@ -13,7 +13,7 @@ import net from "node:net";
 import type { Connection, ConnectionOwner, TlsOptions, WritePart } from "../network.ts";
 import { realClock } from "./clock.ts";
 import { RangeWrites } from "./range-writes.ts";
-import { descriptorOf, handleOf, sentBytes, takeHandle } from "./socket-handle.ts";
+import { descriptorOf, detachSocketHandle, handleOf, sentBytes } from "./socket-handle.ts";
 import { systemCalls } from "./system-calls.ts";
 import { connectTls } from "./tls.ts";
 import type { TlsListener } from "./tls-listener.ts";
@@ -54,7 +54,7 @@ export class RealConnection implements Connection {
 
   private constructor(id: number, fast: boolean, accepted: net.Socket | undefined) {
     this.id = id;
-    const handle = fast && accepted !== undefined ? takeHandle(accepted) : undefined;
+    const handle = fast && accepted !== undefined ? detachSocketHandle(accepted) : undefined;
     this.#fast = handle !== undefined || (fast && accepted === undefined);
     this.#socket = handle === undefined && accepted !== undefined ? accepted : this.#createSocket(handle);
   }

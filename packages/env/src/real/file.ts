@@ -10,9 +10,9 @@ import fs from "node:fs";
 import type { File, FileRange, FileSystemError } from "../file-system.ts";
 import { RealFileRange } from "./file-range.ts";
 import { fileSystemError } from "./file-system-error.ts";
-import { SentMark } from "./sent-mark.ts";
+import { SentBytesAttribute } from "./sent-bytes-attribute.ts";
 import { systemCalls } from "./system-calls.ts";
-import { readLane } from "./thread-pool.ts";
+import { readLimiter } from "./thread-pool.ts";
 
 type Kind = "read" | "write" | "sync";
 
@@ -38,7 +38,7 @@ export class RealFile implements File {
   readonly #calls: Call[] = [];
   /** The ranges that are not sent yet. */
   #ranges: Set<RealFileRange> | undefined;
-  #sentMark: SentMark | undefined;
+  #sentMark: SentBytesAttribute | undefined;
   #closed: Promise<void> | undefined;
   #idle: (() => void) | undefined;
 
@@ -127,7 +127,7 @@ export class RealFile implements File {
 
   read(target: Buffer, position: number, done: (error: FileSystemError | undefined, bytesRead: number) => void): void {
     this.#enqueue("read", position, position + target.length, (finished) =>
-      readLane.enter((leave) =>
+      readLimiter.enter((leave) =>
         this.#readAll(target, position, 0, (error, bytesRead) => {
           leave();
           finished();
@@ -175,8 +175,8 @@ export class RealFile implements File {
     return this.#now("status", () => this.#mark.read());
   }
 
-  get #mark(): SentMark {
-    this.#sentMark ??= new SentMark(this.#descriptor);
+  get #mark(): SentBytesAttribute {
+    this.#sentMark ??= new SentBytesAttribute(this.#descriptor);
     return this.#sentMark;
   }
 

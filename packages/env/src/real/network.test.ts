@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { silentLogger } from "../logger.ts";
 import type { Connection, ConnectionOwner, Listener } from "../network.ts";
 import { RealNetwork } from "./network.ts";
-import { takeHandle } from "./socket-handle.ts";
+import { detachSocketHandle } from "./socket-handle.ts";
 
 const host = "127.0.0.1";
 
@@ -424,7 +424,7 @@ test("this Node version supports the fast read path for accepted sockets", async
   assert(address !== null && typeof address === "object");
   const peer = net.connect(address.port, host);
   const handle = await new Promise<object | undefined>((resolve) =>
-    server.on("connection", (socket) => resolve(takeHandle(socket))),
+    server.on("connection", (socket) => resolve(detachSocketHandle(socket))),
   );
   assert(handle !== undefined && "close" in handle && typeof handle.close === "function");
   // The server no longer counts the socket whose handle was taken.
@@ -434,9 +434,9 @@ test("this Node version supports the fast read path for accepted sockets", async
   await new Promise((resolve) => server.close(resolve));
 });
 
-test("takeHandle leaves a socket with an unknown handle type unchanged", () => {
+test("detachSocketHandle leaves a socket with an unknown handle type unchanged", () => {
   const socket = new net.Socket();
-  assert.equal(takeHandle(socket), undefined);
+  assert.equal(detachSocketHandle(socket), undefined);
   assert.equal(socket.destroyed, false);
   socket.destroy();
 });

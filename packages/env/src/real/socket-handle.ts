@@ -12,7 +12,7 @@ export function handleOf(socket: net.Socket): unknown {
  * Removes the handle from a socket that has not read yet and destroys the socket, so that the server no longer counts
  * it. Returns undefined, and changes nothing, if this version of Node has other handles.
  */
-export function takeHandle(socket: net.Socket): object | undefined {
+export function detachSocketHandle(socket: net.Socket): object | undefined {
   const handle = handleOf(socket);
   if (typeof handle !== "object" || handle === null) return undefined;
   if (!("useUserBuffer" in handle) || typeof handle.useUserBuffer !== "function") return undefined;
@@ -56,7 +56,7 @@ const brokenRecord = Buffer.from([0x17, 0x03, 0x03, 0x00, 0x20, ...Buffer.alloc(
  * Sends a fatal alert on a TLS socket, so that the peer knows that it was refused and need not retry. Node has no
  * function for it, but OpenSSL sends an alert when it reads an invalid record.
  */
-export function sendAlert(socket: net.Socket): void {
+export function sendTlsAlert(socket: net.Socket): void {
   const handle = handleOf(socket);
   if (typeof handle === "object" && handle !== null && "receive" in handle && typeof handle.receive === "function") {
     handle.receive(brokenRecord);

@@ -3,13 +3,13 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { PoolLane, realThreadPool } from "./thread-pool.ts";
+import { realThreadPool, ThreadPoolLimiter } from "./thread-pool.ts";
 
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc") as () => void;
 
 test("tasks wait in arrival order when a thread pool lane is full", () => {
-  const lane = new PoolLane(2);
+  const lane = new ThreadPoolLimiter(2);
   const begun: number[] = [];
   const leaves: (() => void)[] = [];
   for (let index = 0; index < 5; index++) {
@@ -30,7 +30,7 @@ test("tasks wait in arrival order when a thread pool lane is full", () => {
 });
 
 test("a thread pool lane whose queue never empties does not retain started tasks", async () => {
-  const lane = new PoolLane(1);
+  const lane = new ThreadPoolLimiter(1);
   const leaves: (() => void)[] = [];
   const turn = (leave: () => void): void => void leaves.push(leave);
   lane.enter(turn);
@@ -50,7 +50,7 @@ test("a thread pool lane whose queue never empties does not retain started tasks
 
 test("a thread pool lane has at least one slot", () => {
   let begun = 0;
-  new PoolLane(0.25).enter(() => begun++);
+  new ThreadPoolLimiter(0.25).enter(() => begun++);
   assert.strictEqual(begun, 1);
 });
 

@@ -6,7 +6,7 @@
  * Invariant: at most half of the threads read files and at most a quarter compute (but at least one each); the others
  * are for writes, syncs and directory operations.
  */
-import type { PoolCallback, PoolWork, ThreadPool } from "../thread-pool.ts";
+import type { PoolCallback, ThreadPool, ThreadPoolTask } from "../thread-pool.ts";
 
 /** As in libuv: four threads by default, at most 1024. */
 const threads = Math.min(Math.max(1, Number(process.env.UV_THREADPOOL_SIZE ?? 4) || 4), 1024);
@@ -20,7 +20,7 @@ const begunMax = 1024;
  * Limits the concurrency of one kind of operation; further ones wait in order. The callers limit how many there are.
  * Started entries are cleared at once, so that their buffers can be freed even if the queue never becomes empty.
  */
-export class PoolLane {
+export class ThreadPoolLimiter {
   #free: number;
   #waiting: (Start | undefined)[] = [];
   /** The number of entries of `#waiting` that have started. */
@@ -65,12 +65,12 @@ export class PoolLane {
   }
 }
 
-export const readLane = new PoolLane(threads / 2);
+export const readLimiter = new ThreadPoolLimiter(threads / 2);
 
-const computingLane = new PoolLane(threads / 4);
+const computingLane = new ThreadPoolLimiter(threads / 4);
 
 export const realThreadPool: ThreadPool = {
-  run<T>(work: PoolWork<T>, done: PoolCallback<T>): void {
+  run<T>(work: ThreadPoolTask<T>, done: PoolCallback<T>): void {
     computingLane.enter((leave) =>
       work.start((error, result) => {
         leave();

@@ -1,10 +1,10 @@
 /** The wall clock of a node in a test with a fake `Date`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runningDate, setTimeout } from "./timers.ts";
+import { setTimeout, wallClockUnderFakeTimers } from "./timers.ts";
 
 test("a running date follows a fake Date, advances while that stands still, and then returns to the real time", async (t) => {
-  const nowMs = runningDate();
+  const nowMs = wallClockUnderFakeTimers();
   t.mock.timers.enable({ apis: ["Date", "setTimeout"], now: 0 });
   const firstMs = nowMs();
   await new Promise<void>((resolve) => setTimeout(() => resolve(), 5));

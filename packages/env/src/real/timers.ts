@@ -18,7 +18,7 @@ export const realNowMs: () => number = String(Date.now).includes("[native code]"
 const sameTimeMs = 2;
 
 /** Returns a wall clock that follows a fake `Date`, but keeps running: groups wait for intervals of the wall clock. */
-export function runningDate(): () => number {
+export function wallClockUnderFakeTimers(): () => number {
   let fakeSinceMs: number | undefined;
   return () => {
     const [dateMs, realMs] = [Date.now(), realNowMs()];

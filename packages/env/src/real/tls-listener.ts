@@ -14,7 +14,7 @@ import type { Server, TLSSocket } from "node:tls";
 import type { Logger } from "../logger.ts";
 import type { TlsListenerOptions } from "../network.ts";
 import { realClock } from "./clock.ts";
-import { sendAlert, tcpSocketOf } from "./socket-handle.ts";
+import { sendTlsAlert, tcpSocketOf } from "./socket-handle.ts";
 import { setImmediate } from "./timers.ts";
 import { certificateFailure, certificateWeakness, handshakeFailure } from "./tls-failure.ts";
 import { allowPartialTrustChain, trustOptions } from "./trust-anchors.ts";
@@ -159,7 +159,7 @@ export class TlsListener {
     // Called from within OpenSSL's handshake, where no other function of it may be called.
     setImmediate(() => {
       if (socket.destroyed) return;
-      sendAlert(socket);
+      sendTlsAlert(socket);
       // Data that a client has not read before its connection is destroyed may be lost.
       socket.resume().end();
       realClock.setTimer(alertMsMax, () => socket.destroy(), { background: true });

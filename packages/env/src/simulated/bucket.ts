@@ -8,7 +8,7 @@ import {
   type ObjectContent,
   type ObjectStore,
   ObjectStoreError,
-  type ObjectStoreProblem,
+  type ObjectStoreErrorKind,
   type StoredObject,
 } from "../object-store.ts";
 
@@ -88,7 +88,7 @@ async function read(content: ObjectContent, isCutShort: boolean): Promise<Buffer
   return bytes;
 }
 
-function failure(problem: ObjectStoreProblem, key: string): ObjectStoreError {
+function failure(problem: ObjectStoreErrorKind, key: string): ObjectStoreError {
   return new ObjectStoreError(problem, `${key}: ${problem}`);
 }
 

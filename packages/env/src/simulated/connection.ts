@@ -12,7 +12,7 @@ import { SimulatedFileRange } from "./file-range.ts";
 import type { SimulatedInternet } from "./internet.ts";
 import { networkError } from "./network-error.ts";
 import type { NetworkHost } from "./network-host.ts";
-import { Pipe, type PipeItem } from "./pipe.ts";
+import { Pipe, type PipeEvent } from "./pipe.ts";
 import type { HostProcess } from "./timeline.ts";
 
 type Done = (error: Error | undefined) => void;
@@ -27,7 +27,7 @@ const segmentBytesMax = 65_536;
 /** The delay between the kernel accepting data and the callback. */
 const sentUs = 5;
 
-export interface EndAddresses {
+export interface SocketAddresses {
   readonly localAddress: string;
   readonly localPort: number;
   readonly remoteAddress: string;
@@ -60,13 +60,13 @@ export class SimulatedConnection implements Connection {
   /** Bytes read here that were not acknowledged to the peer yet. */
   #unofferedBytes = 0;
   #waitsForRoom = false;
-  #arrived: PipeItem[] = [];
+  #arrived: PipeEvent[] = [];
   #lastSentUs = 0;
 
   constructor(
     internet: SimulatedInternet,
     ends: { from: NetworkHost; process: HostProcess; to: NetworkHost },
-    addresses: EndAddresses,
+    addresses: SocketAddresses,
   ) {
     const { from: host, process, to } = ends;
     this.#internet = internet;
@@ -102,12 +102,12 @@ export class SimulatedConnection implements Connection {
   }
 
   /** An item has arrived at the other host. */
-  #reached(to: NetworkHost, item: PipeItem): void {
+  #reached(to: NetworkHost, item: PipeEvent): void {
     if (this.peer !== undefined) this.peer.receive(item);
     else if (item.kind === "open") this.#internet.accept(this, this.#host, to);
   }
 
-  receive(item: PipeItem): void {
+  receive(item: PipeEvent): void {
     if (this.#state === "closed") {
       if (item.kind === "data") this.#outgoing.send({ kind: "reset", code: "ECONNRESET" });
     } else if (item.kind === "open") this.open();
@@ -119,7 +119,7 @@ export class SimulatedConnection implements Connection {
     }
   }
 
-  #receiveReset(item: PipeItem & { kind: "reset" }): void {
+  #receiveReset(item: PipeEvent & { kind: "reset" }): void {
     // A reset discards unread data, and a paused reader does not notice it.
     if (this.#paused && this.#state === "open") this.#arrived = [item];
     else this.fail(item.code);

@@ -14,7 +14,7 @@ export interface CrashLosses {
 }
 
 /** `random`: each unsynced change is kept, torn or lost at random. */
-export type UnsyncedOutcome = "random" | "lost" | "kept";
+export type UnsyncedWritePolicy = "random" | "lost" | "kept";
 
 /** Above this limit, the kernel writes the oldest changes back without a sync. */
 const unsyncedBytesMax = 16 * 1024 * 1024;
@@ -100,7 +100,7 @@ export class FileNode {
     this.#unsyncedBytes = 0;
   }
 
-  crash(outcome: UnsyncedOutcome, prng: Prng, losses: CrashLosses): void {
+  crash(outcome: UnsyncedWritePolicy, prng: Prng, losses: CrashLosses): void {
     const changes = this.#unsynced;
     this.#unsynced = [];
     this.#unsyncedBytes = 0;

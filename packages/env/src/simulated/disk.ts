@@ -10,7 +10,7 @@
  */
 import assert from "node:assert";
 import { FileSystemError } from "../file-system.ts";
-import { type CrashLosses, DirectoryNode, type DiskNode, FileNode, type UnsyncedOutcome } from "./disk-node.ts";
+import { type CrashLosses, DirectoryNode, type DiskNode, FileNode, type UnsyncedWritePolicy } from "./disk-node.ts";
 import type { Prng } from "./prng.ts";
 import { pageBytes } from "./sparse-bytes.ts";
 import type { HostProcess } from "./timeline.ts";
@@ -192,7 +192,7 @@ export class Disk {
   }
 
   /** A power failure. */
-  crash(outcome: UnsyncedOutcome, prng: Prng): CrashLosses & { lostNames: number } {
+  crash(outcome: UnsyncedWritePolicy, prng: Prng): CrashLosses & { lostNames: number } {
     this.#crashes++;
     this.locks.clear();
     const losses = { lostWrites: 0, tornWrites: 0, lostNames: this.#crashNames(outcome, prng) };
@@ -202,7 +202,7 @@ export class Disk {
     return losses;
   }
 
-  #crashNames(outcome: UnsyncedOutcome, prng: Prng): number {
+  #crashNames(outcome: UnsyncedWritePolicy, prng: Prng): number {
     const undone = new Set<DirectoryNode>();
     let lost = 0;
     for (const transaction of this.#unsyncedNames) {

@@ -10,7 +10,7 @@ export { type FaultKind, faultKinds } from "./faults.ts";
 export { SimulatedFileRange } from "./file-range.ts";
 export { serveSimulatedHttp } from "./http.ts";
 export type { ConnectionDirection, NetworkObserver } from "./network-observer.ts";
-export type { PipeItem } from "./pipe.ts";
+export type { PipeEvent } from "./pipe.ts";
 export type { Simulation, SimulationOptions };
 
 export function createSimulation(options: SimulationOptions): Simulation {

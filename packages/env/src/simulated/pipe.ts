@@ -10,7 +10,7 @@ import type { NetworkHost } from "./network-host.ts";
 import type { ConnectionDirection } from "./network-observer.ts";
 import type { ScheduledEvent } from "./timeline.ts";
 
-export type PipeItem =
+export type PipeEvent =
   | { readonly kind: "open" }
   | { readonly kind: "data"; readonly bytes: Buffer }
   | { readonly kind: "acknowledge"; readonly bytes: number }
@@ -24,7 +24,7 @@ interface Ports {
 
 export interface PipeEnds {
   /** Called at the receiving host. */
-  arrived(item: PipeItem): void;
+  arrived(item: PipeEvent): void;
   /** Called at the sending host if an item cannot arrive. */
   lost(code: string): void;
 }
@@ -37,7 +37,7 @@ export class Pipe {
   readonly #ends: PipeEnds;
   #lastArrivalUs = 0;
   #dropped = false;
-  #held: PipeItem[] = [];
+  #held: PipeEvent[] = [];
   #givingUp: ScheduledEvent | undefined;
 
   constructor(
@@ -53,7 +53,7 @@ export class Pipe {
     this.#ends = ends;
   }
 
-  send(item: PipeItem): void {
+  send(item: PipeEvent): void {
     const { timeline, conditions } = this.#internet;
     if (this.#dropped) return;
     if (item.kind === "data" && timeline.prng.chance(conditions.dropProbability)) {
@@ -86,7 +86,7 @@ export class Pipe {
     return pieces;
   }
 
-  #sendWhole(item: PipeItem): void {
+  #sendWhole(item: PipeEvent): void {
     const { timeline } = this.#internet;
     const sentAs = this.#internet.numberSegment();
     const arrivalUs = Math.max(this.#lastArrivalUs, timeline.nowUs + this.#internet.drawLatencyUs(this));
@@ -116,7 +116,7 @@ export class Pipe {
     });
   }
 
-  #reach(item: PipeItem): void {
+  #reach(item: PipeEvent): void {
     const { observer } = this.#internet;
     if (this.#held.length === 0 && !this.#internet.isBlocked(this.from, this.to)) {
       observer?.over(item);

@@ -12,7 +12,7 @@ import type { World } from "../world.ts";
 import { type ClockError, SimulatedClock } from "./clock.ts";
 import { Disk } from "./disk.ts";
 import { DiskHead, type HeadMovement } from "./disk-head.ts";
-import { DirectoryNode, FileNode, type UnsyncedOutcome } from "./disk-node.ts";
+import { DirectoryNode, FileNode, type UnsyncedWritePolicy } from "./disk-node.ts";
 import { drain } from "./drain.ts";
 import type { FaultCounts } from "./faults.ts";
 import {
@@ -55,7 +55,7 @@ export interface RunOptions {
 }
 
 /** Why a run has ended: `until` returned true; there are no more events; the time is over; `eventsMax` is reached. */
-export type RunEnd = "until" | "idle" | "time" | "events";
+export type RunStopReason = "until" | "idle" | "time" | "events";
 
 /** Gives tests access to a host's disk, which survives the host's processes. */
 export interface FileControl {
@@ -159,7 +159,7 @@ export class Simulation {
   }
 
   /** Cuts the host's power: unsynced data may be lost, and its peers receive nothing until it is back. */
-  crash(name: string, options: { unsynced?: UnsyncedOutcome } = {}): void {
+  crash(name: string, options: { unsynced?: UnsyncedWritePolicy } = {}): void {
     const host = this.#end(name);
     const { faults } = this.#timeline;
     this.#timeline.count("host-crash");
@@ -203,7 +203,7 @@ export class Simulation {
     return true;
   }
 
-  async run(options: RunOptions): Promise<RunEnd> {
+  async run(options: RunOptions): Promise<RunStopReason> {
     const timeline = this.#timeline;
     const { forMs = Number.POSITIVE_INFINITY, untilMs = Number.POSITIVE_INFINITY } = options;
     const { nowUs } = timeline;

@@ -17,7 +17,7 @@ import { typeOfColumn } from "./column-types.ts";
 import { type DecodedValue, isUnchanged, JsonText, plainValueOf } from "./decoded-record.ts";
 
 /** A value that is not in its cell, or not all of it. */
-export class UnfitRemainder {
+export class UnfitCellValue {
   /** For `kafka_unfit`. */
   readonly original: unknown;
   /** A struct keeps the fields that fit, and a time its microseconds. */
@@ -30,7 +30,7 @@ export class UnfitRemainder {
 }
 
 /** `value` is neither null nor undefined. */
-export type CellConverter = (value: unknown, record: DecodedValue) => Cell | UnfitRemainder;
+export type CellConverter = (value: unknown, record: DecodedValue) => Cell | UnfitCellValue;
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
 const isNumber = (value: unknown): boolean => typeof value === "number" || isExactNumber(value);
@@ -67,14 +67,14 @@ function wholeConverter(source: Type | undefined, column: ColumnType): CellConve
   const keepsText = column === "string";
   return (value) => {
     if (keepsText && value instanceof JsonText) return value.text;
-    if (!accepts(value)) return new UnfitRemainder(value);
+    if (!accepts(value)) return new UnfitCellValue(value);
     const plain = plainValueOf(value);
     const cell = decode(plain);
     // The original of a decimal in bytes is its text.
     if (cell instanceof Misfit)
-      return new UnfitRemainder(source === undefined || isNested(source) ? value : cell.original);
-    if (!isStorable(cell) || isChanged?.(plain) === true) return new UnfitRemainder(value);
-    return isCut?.(plain) === true ? new UnfitRemainder(value, cell) : cell;
+      return new UnfitCellValue(source === undefined || isNested(source) ? value : cell.original);
+    if (!isStorable(cell) || isChanged?.(plain) === true) return new UnfitCellValue(value);
+    return isCut?.(plain) === true ? new UnfitCellValue(value, cell) : cell;
   };
 }
 
@@ -109,18 +109,18 @@ function structConverter(source: StructType, column: StructColumnType): CellConv
   const properties = new Set(members.map(({ property }) => property));
   return (value, record) => {
     const plain = plainValueOf(value);
-    if (!isPlainObject(plain)) return new UnfitRemainder(value);
+    if (!isPlainObject(plain)) return new UnfitCellValue(value);
     const cells = new Array<Cell>(column.fields.length).fill(null);
     const rest = new Map<string, unknown>();
     for (const { name, position, property, cellOf } of members) {
       const member = fieldOf(plain, property) ?? null;
       if (member === null) continue;
-      const cell = isUnchanged(record, member) ? new UnfitRemainder(member) : cellOf(member, record);
-      if (cell instanceof UnfitRemainder) rest.set(name, cell.original);
-      cells[position] = cell instanceof UnfitRemainder ? cell.cell : cell;
+      const cell = isUnchanged(record, member) ? new UnfitCellValue(member) : cellOf(member, record);
+      if (cell instanceof UnfitCellValue) rest.set(name, cell.original);
+      cells[position] = cell instanceof UnfitCellValue ? cell.cell : cell;
     }
     for (const name of Object.keys(plain))
       if (!properties.has(name) && (plain[name] ?? null) !== null) rest.set(name, plain[name]);
-    return rest.size === 0 ? cells : new UnfitRemainder(rest, cells);
+    return rest.size === 0 ? cells : new UnfitCellValue(rest, cells);
   };
 }

@@ -1,5 +1,5 @@
 /** Creates the types of columns, and extends them by what Iceberg allows without new files: nested fields and promotions. */
-import { isNested, limitType, type Type } from "@samsa/values";
+import { isNested, limitTypeSize, type Type } from "@samsa/values";
 import { type Column, type ColumnType, childrenOf, nameKey } from "./column.ts";
 import { fieldsOf, primitiveTypeOf, promotedType } from "./column-types.ts";
 
@@ -32,7 +32,7 @@ export class NestedEvolution {
   column(name: string, type: Type, depth = 0): Column {
     const id = ++this.lastId;
     // Half of the room remains for the fields that follow.
-    return { id, name, required: false, type: this.#created(limitType(type, this.#room / 2, depthMax), depth) };
+    return { id, name, required: false, type: this.#created(limitTypeSize(type, this.#room / 2, depthMax), depth) };
   }
 
   #created(type: Type, depth: number): ColumnType {
@@ -58,7 +58,7 @@ export class NestedEvolution {
   #element(type: Type, depth: number): Pick<Column, "id" | "type"> {
     const id = ++this.lastId;
     if ((fieldsOf(type)?.length ?? 0) > elementFieldsMax) return { id, type: "string" };
-    return { id, type: this.#created(limitType(type, elementFieldsMax, depthMax), depth) };
+    return { id, type: this.#created(limitTypeSize(type, elementFieldsMax, depthMax), depth) };
   }
 
   /** Returns the column's type with what it needs for values of `type`. Keys of maps never change. */

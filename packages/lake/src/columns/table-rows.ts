@@ -4,7 +4,7 @@
  * Invariant: each record becomes one row. What does not fit into the columns is in the row's `kafka_unfit`.
  */
 import { multiplyAdd, printJson, type Type } from "@samsa/values";
-import { type CellConverter, cellConverter, UnfitRemainder } from "./cells.ts";
+import { type CellConverter, cellConverter, UnfitCellValue } from "./cells.ts";
 import { type Cell, type Column, isRecordColumn, isSupported, recordColumns } from "./column.ts";
 import { type DecodedRecord, isUnchanged, TypedValue, UnfitValue } from "./decoded-record.ts";
 
@@ -96,8 +96,8 @@ class RowMaker {
       // The fields of a tombstone are those of its key, which is also in `kafka_key`.
       if (target === undefined && record.isTombstone === true) continue;
       const cell = cellIn(target, record, value, record.types?.get(name));
-      if (target !== undefined) cells[target.index] = cell instanceof UnfitRemainder ? cell.cell : cell;
-      if (!(cell instanceof UnfitRemainder)) continue;
+      if (target !== undefined) cells[target.index] = cell instanceof UnfitCellValue ? cell.cell : cell;
+      if (!(cell instanceof UnfitCellValue)) continue;
       rest ??= new Map();
       rest.set(name, cell.original);
     }
@@ -105,10 +105,10 @@ class RowMaker {
   }
 }
 
-function cellIn(target: Target | undefined, record: DecodedRecord, value: unknown, type?: Type): Cell | UnfitRemainder {
+function cellIn(target: Target | undefined, record: DecodedRecord, value: unknown, type?: Type): Cell | UnfitCellValue {
   if (value instanceof TypedValue) return cellIn(target, record, value.plain, value.type);
-  if (value instanceof UnfitValue) return new UnfitRemainder(value.value);
-  if (target === undefined || isUnchanged(record, value)) return new UnfitRemainder(value);
+  if (value instanceof UnfitValue) return new UnfitCellValue(value.value);
+  if (target === undefined || isUnchanged(record, value)) return new UnfitCellValue(value);
   let cellOf = target.converters.get(type);
   if (cellOf === undefined) {
     cellOf = cellConverter(type, target.column.type);

@@ -1,5 +1,5 @@
 /** Requests to another catalog by Iceberg's REST protocol. Snapshot ids keep all their digits. */
-import { tlsReason } from "@samsa/client/internals";
+import { describeTlsError } from "@samsa/client/internals";
 import { type Clock, type HttpRequest, type HttpResponse, ObjectStoreError } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
@@ -108,7 +108,7 @@ export class CatalogClient {
         readonly message?: string;
         readonly code?: string;
       };
-      const reason = (protocol === "https:" ? tlsReason(code, host) : undefined) ?? (message || code);
+      const reason = (protocol === "https:" ? describeTlsError(code, host) : undefined) ?? (message || code);
       const failure = `${origin} does not respond: ${reason}`;
       if (this.#hasResponded) throw new ObjectStoreError("unavailable", failure, { cause: error });
       throw new LakeError("refused", `${setting}: ${failure}`, { cause: error });

@@ -15,12 +15,12 @@ import type { CatalogClient } from "./catalog-client.ts";
 /** The catalog's configuration for the object store, such as `s3.endpoint` and temporary credentials. */
 export type StoreConfig = Readonly<Record<string, string>>;
 /** Opens a folder that has the location. `config` returns the newest. Throws if the location is not accessible. */
-export type OpenFiles = (location: string, config: () => StoreConfig) => Warehouse;
+export type TableStoreOpener = (location: string, config: () => StoreConfig) => Warehouse;
 
 export interface CatalogVersionsOptions {
   readonly catalog: CatalogClient;
   readonly table: string;
-  readonly openFiles: OpenFiles;
+  readonly openFiles: TableStoreOpener;
 }
 
 interface LoadedTable {

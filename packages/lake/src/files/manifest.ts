@@ -121,7 +121,7 @@ export function writeManifest(
   });
 }
 
-export interface ListedSnapshot {
+export interface SnapshotIdentity {
   readonly id: Long;
   readonly parentId: Long | undefined;
   readonly sequenceNumber: number;
@@ -129,7 +129,7 @@ export interface ListedSnapshot {
 
 export function writeManifestList(
   manifests: readonly ManifestFile[],
-  { id, parentId, sequenceNumber }: ListedSnapshot,
+  { id, parentId, sequenceNumber }: SnapshotIdentity,
 ): Promise<Buffer> {
   return writeAvro(listSchema, manifests, {
     "format-version": "2",

@@ -14,7 +14,7 @@ interface Read {
 
 type Deletion = Pick<DecodedRecord, "offset" | "timestampMs">;
 
-export class DeletionOrder {
+export class TombstoneTimestamps {
   /** The deletion at which a partition waits. It only saves reads. */
   #waiting = new Map<number, Deletion>();
 

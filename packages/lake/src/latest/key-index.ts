@@ -10,14 +10,14 @@ import { readParquetParts } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
 import { currentManifests, isDeleteManifest, type ListedManifest } from "../table/live-files.ts";
 import { readDeletes } from "../table/row-deletes.ts";
-import { currentSnapshot, mappedIdsOf, type TableMetadata, topicOf } from "../table/table-metadata.ts";
+import { currentSnapshot, nameMappingIdsOf, type TableMetadata, topicOf } from "../table/table-metadata.ts";
 import type { TableVersions } from "../table/table-versions.ts";
 
 /** For all tables of a node together. A key takes about a hundred bytes. */
 export const keysInMemoryMax = 5_000_000;
 
 /** The row of a key. */
-export interface KeyRow {
+export interface RowLocation {
   readonly path: string;
   readonly position: number;
   readonly partition: number;
@@ -147,7 +147,7 @@ export class KeyIndex {
     for (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetParts(
       bytes,
       columns,
-      mappedIdsOf(metadata),
+      nameMappingIdsOf(metadata),
     )) {
       for (let row = 0; row < keys.length; row++, position++) {
         const [key = null, time = null] = [keys[row], timestamps[row]];
@@ -200,12 +200,12 @@ export class KeyIndex {
     this.#followed = { snapshot: "", isComplete: false };
   }
 
-  find(key: string): KeyRow | undefined {
+  find(key: string): RowLocation | undefined {
     return this.findAll(key).at(-1);
   }
 
   /** Returns the rows of the key, with the newest last. */
-  findAll(key: string): readonly KeyRow[] {
+  findAll(key: string): readonly RowLocation[] {
     const location = this.#locations.get(key);
     const row = location === undefined ? undefined : this.#rowAt(location);
     const newest = row === undefined ? [] : [row];
@@ -217,7 +217,7 @@ export class KeyIndex {
     );
   }
 
-  #rowAt(location: number): KeyRow | undefined {
+  #rowAt(location: number): RowLocation | undefined {
     const file = this.#numbered.get(Math.floor(location / rowsPerFileMax));
     const position = location % rowsPerFileMax;
     if (file === undefined || file.deleted[position] !== 0) return undefined;

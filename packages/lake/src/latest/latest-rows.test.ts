@@ -8,7 +8,7 @@ import { tableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
 import { mergeFiles } from "../maintenance/merge-files.ts";
 import { appendRows } from "../table/append-rows.ts";
-import { StoredVersions } from "../table/stored-versions.ts";
+import { MetadataFileVersions } from "../table/stored-versions.ts";
 import { currentSchema, currentSnapshot, newMetadata, offsetsOf, unfitProperty } from "../table/table-metadata.ts";
 import { MemoryStore } from "../testing/memory-store.ts";
 import { readTableRows } from "../testing/rows-of.ts";
@@ -28,7 +28,7 @@ function decoded(records: readonly Sent[], partition: number, timestampMs?: numb
 async function openTable(store: MemoryStore): Promise<void> {
   const { columns, lastId: lastColumnId } = initialColumns;
   const owner = { uuid: "u", topic: "customers", topicId: "1", location: "s3://lake/shop/customers", nowMs: 1 };
-  await new StoredVersions(store.warehouse, "customers").create(
+  await new MetadataFileVersions(store.warehouse, "customers").create(
     newMetadata({ ...owner, columns, lastColumnId, isLatest: true }),
   );
 }
@@ -36,7 +36,7 @@ async function openTable(store: MemoryStore): Promise<void> {
 function openWriter(store: MemoryStore, seed: number, keysMax = 1000) {
   const { random, clock } = createSimulation({ seed }).world("writer");
   const { warehouse } = store;
-  const versions = new StoredVersions(warehouse, "customers");
+  const versions = new MetadataFileVersions(warehouse, "customers");
   const index = new KeyIndex(versions, () => keysMax);
   return {
     index,
@@ -75,7 +75,7 @@ async function stateOf(store: MemoryStore): Promise<Record<string, unknown>> {
   const rows = await readTableRows(store.warehouse, "customers");
   const keys = rows.map(({ kafka_key }) => kafka_key);
   assert.equal(new Set(keys).size, keys.length, "a key has several rows");
-  const metadata = (await new StoredVersions(store.warehouse, "customers").load())?.metadata;
+  const metadata = (await new MetadataFileVersions(store.warehouse, "customers").load())?.metadata;
   const summary = (metadata && currentSnapshot(metadata)?.summary) ?? {};
   assert.equal(Number(summary["total-records"]) - Number(summary["total-position-deletes"]), rows.length);
   assert.equal(Number(metadata?.properties[unfitProperty]), rows.filter(({ kafka_unfit }) => kafka_unfit).length);
@@ -165,7 +165,7 @@ test("the key index recovers from a failed file read after that file is merged a
   const writer = openWriter(store, 1);
   const sent = Array.from({ length: 16 }, (_, n): Sent => [`k${n}`, "{}"]);
   while (await writer.write([decoded(sent, 0)], 1));
-  const versions = new StoredVersions(store.warehouse, "customers");
+  const versions = new MetadataFileVersions(store.warehouse, "customers");
   const index = new KeyIndex(versions, () => 1000);
   const follow = async () => index.follow((await versions.load())?.metadata ?? assert.fail());
   const old = [...store.objects.keys()].filter((key) => key.includes("/data/"));
@@ -186,7 +186,7 @@ test("merging a table whose keys are all deleted leaves no files", async () => {
   while (await writer.write([decoded(sent, 0)], 1));
   assert.equal(await writer.merge(), 20);
   assert.deepEqual(await stateOf(store), {});
-  const metadata = (await new StoredVersions(store.warehouse, "customers").load())?.metadata;
+  const metadata = (await new MetadataFileVersions(store.warehouse, "customers").load())?.metadata;
   assert.equal(metadata && currentSnapshot(metadata)?.summary["total-data-files"], "0");
   assert.equal(metadata && currentSnapshot(metadata)?.summary["total-delete-files"], "0");
 });
@@ -237,8 +237,8 @@ test("a latest-row table above the key limit fails with a hint until keys are de
   assert.deepEqual(keys.sort(), ["b", "c", "d"]);
   // A node that has less room for the table leaves it to other tables.
   let keysMax = 2;
-  const index = new KeyIndex(new StoredVersions(store.warehouse, "customers"), () => keysMax);
-  const metadata = (await new StoredVersions(store.warehouse, "customers").load())?.metadata;
+  const index = new KeyIndex(new MetadataFileVersions(store.warehouse, "customers"), () => keysMax);
+  const metadata = (await new MetadataFileVersions(store.warehouse, "customers").load())?.metadata;
   assert(metadata !== undefined);
   for (let attempt = 0; attempt < 2; attempt++) await assert.rejects(index.follow(metadata), /too many keys/);
   assert.equal(index.size, 0);

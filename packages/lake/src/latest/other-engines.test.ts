@@ -11,12 +11,12 @@ import { writeAvro } from "../files/avro-file.ts";
 import { type DataFile, readManifestList, writeManifestList } from "../files/manifest.ts";
 import { mergeFiles } from "../maintenance/merge-files.ts";
 import { removeOrphans } from "../maintenance/remove-orphans.ts";
-import { addedEntry } from "../table/data-files.ts";
+import { addedManifestEntry } from "../table/data-files.ts";
 import { currentManifests, deletedRows } from "../table/live-files.ts";
 import { rolledBackColumns } from "../table/replaced-columns.ts";
 import { storeDeletes } from "../table/row-deletes.ts";
 import { type NewSnapshot, snapshotChange } from "../table/snapshot-changes.ts";
-import { StoredVersions } from "../table/stored-versions.ts";
+import { MetadataFileVersions } from "../table/stored-versions.ts";
 import { currentSchema, currentSnapshot } from "../table/table-metadata.ts";
 import { applyUpdates, type MetadataUpdate } from "../table/updates.ts";
 import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
@@ -26,12 +26,12 @@ import { KeyIndex } from "./key-index.ts";
 const record = (key: string, n: number, partition = 0) => ({ key, value: `{"n":${n}}`, partition });
 
 async function commit(table: MemoryTable, updates: readonly MetadataUpdate[]): Promise<void> {
-  const versions = new StoredVersions(table.store.warehouse, memoryTopic);
+  const versions = new MetadataFileVersions(table.store.warehouse, memoryTopic);
   await versions.commit((await versions.load()) ?? assert.fail(), { updates, nowMs: 1 });
 }
 
 function commitInCatalog(table: MemoryTable, updates: readonly MetadataUpdate[]): Promise<unknown> {
-  const versions = new StoredVersions(table.store.warehouse, memoryTopic);
+  const versions = new MetadataFileVersions(table.store.warehouse, memoryTopic);
   const tables = { topicOf: () => memoryTopic, writerOf: () => ({ versions }), load: () => versions.load() };
   const request = { method: "POST", path: ["namespaces", "kafka", "tables", memoryTopic] };
   return new Catalog(tables as never, () => 1).handle(
@@ -67,7 +67,7 @@ async function importRow(table: MemoryTable, key: string): Promise<string> {
   const mapping = currentSchema(metadata).fields.map(({ id, name }) => ({ "field-id": id, names: [name] }));
   await commit(table, [{ action: "set-properties", updates: { "schema.name-mapping.default": printJson(mapping) } }]);
   const file = { content: 0, file_path: path, file_format: "PARQUET", partition: {}, record_count: 1 };
-  await commitFiles(table, { entries: [addedEntry({ ...file, file_size_in_bytes: bytes.length })] });
+  await commitFiles(table, { entries: [addedManifestEntry({ ...file, file_size_in_bytes: bytes.length })] });
   return path;
 }
 
@@ -216,7 +216,7 @@ test("a merge keeps the rows that a rollback restores while it runs", async () =
   const deletes = [await storeDeletes({ warehouse, random }, (await table.metadata()).location, deleted, 1)];
   await commitFiles(table, { entries: [], deletes });
   await mergeFiles({
-    ...{ warehouse, random, versions: new StoredVersions(warehouse, memoryTopic) },
+    ...{ warehouse, random, versions: new MetadataFileVersions(warehouse, memoryTopic) },
     clock: { ...clock, nowMs: () => 1, defer: (next) => next() },
     exclusively: (work) => commit(table, undo).then(work),
   });
@@ -267,7 +267,7 @@ for (const [fault, column, isMerged] of [
     const table = new MemoryTable();
     for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
     const file = await foreignFile(table, "foreign", [column]);
-    await commitFiles(table, { entries: [addedEntry(file)] });
+    await commitFiles(table, { entries: [addedManifestEntry(file)] });
     assert.equal(await table.merge(), isMerged ? 5 : 4);
     await table.send(record("a", 0.5));
     assert.equal((await filePaths(table)).includes(file.file_path), !isMerged);
@@ -280,7 +280,7 @@ test("a merge keeps a delete file without Iceberg's field ids", async () => {
     { name: "file_path", type: "BYTE_ARRAY", value: (await filePaths(table))[0] },
     { name: "pos", type: "INT64", value: 0n },
   ]);
-  await commitFiles(table, { entries: [], deletes: [addedEntry({ ...file, content: 1 })] });
+  await commitFiles(table, { entries: [], deletes: [addedManifestEntry({ ...file, content: 1 })] });
   await table.merge();
   assert.ok((await filePaths(table)).includes(file.file_path));
 });
@@ -289,7 +289,7 @@ test("a record replaces all rows of its key after an engine has added one", asyn
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
   // After an upsert with an equality delete, the index also sees both rows.
-  await commitFiles(table, { entries: [addedEntry(await foreignFile(table, "upsert", [keyColumn("a")]))] });
+  await commitFiles(table, { entries: [addedManifestEntry(await foreignFile(table, "upsert", [keyColumn("a")]))] });
   await table.send(record("a", 2));
   assert.deepEqual(await table.rows(), [{ n: 2 }]);
   await table.send(record("a", 3));
@@ -308,7 +308,7 @@ test("the key index reads an imported file with a renamed key column and times i
     { name: "kafka_partition", type: "INT32", value: 1 },
     { name: "kafka_timestamp", type: "INT64", converted_type: "TIMESTAMP_MILLIS", value: 5000n },
   ]);
-  await commitFiles(table, { entries: [addedEntry(file)] });
+  await commitFiles(table, { entries: [addedManifestEntry(file)] });
   const index = new KeyIndex(table.store, () => 10);
   await index.follow(await table.metadata());
   assert.equal(index.find("b")?.timestampMs, 5000);
@@ -350,7 +350,7 @@ test("no file is deleted while the table has gc.enabled=false", async () => {
   await storeDeletes({ warehouse, random }, (await table.metadata()).location, new Map([["a", new Set([0])]]), 1);
   for (const isEnabled of [false, true]) {
     await commit(table, [{ action: "set-properties", updates: { "gc.enabled": String(isEnabled) } }]);
-    const removed = await removeOrphans(warehouse, new StoredVersions(warehouse, memoryTopic), 2 * 86_400_000);
+    const removed = await removeOrphans(warehouse, new MetadataFileVersions(warehouse, memoryTopic), 2 * 86_400_000);
     assert.equal(removed > 0, isEnabled);
   }
 });

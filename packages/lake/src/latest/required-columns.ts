@@ -1,16 +1,17 @@
 /** The columns by which a table with the latest rows finds the row that a record replaces. Engines can drop columns. */
 import { recordColumns } from "../columns/column.ts";
-import { currentSchema, hasLatestRows, offsetsOf, type TableMetadata } from "../table/table-metadata.ts";
+import { currentSchema, keepsOnlyLatestRows, offsetsOf, type TableMetadata } from "../table/table-metadata.ts";
 
 const [partitionColumn, , timestampColumn, keyColumn] = recordColumns;
 
 export function lacksKeyColumn(metadata: TableMetadata): boolean {
-  return hasLatestRows(metadata) && !hasColumn(metadata, keyColumn.id);
+  return keepsOnlyLatestRows(metadata) && !hasColumn(metadata, keyColumn.id);
 }
 
 /** Returns the original name of a dropped column that orders the records of different partitions. */
 export function missingOrderColumn(metadata: TableMetadata): string | undefined {
-  if (!hasLatestRows(metadata) || ![...offsetsOf(metadata).keys()].some((partition) => partition > 0)) return undefined;
+  if (!keepsOnlyLatestRows(metadata) || ![...offsetsOf(metadata).keys()].some((partition) => partition > 0))
+    return undefined;
   return [partitionColumn, timestampColumn].find(({ id }) => !hasColumn(metadata, id))?.name;
 }
 

@@ -6,16 +6,16 @@ import { recordColumns } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
 import { currentManifests, deletedRows, isDeleteManifest } from "../table/live-files.ts";
-import { mappedIdsOf } from "../table/table-metadata.ts";
+import { nameMappingIdsOf } from "../table/table-metadata.ts";
 import type { LatestRecords } from "./latest-records.ts";
-import type { LatestTable } from "./unchanged-values.ts";
+import type { LatestRowsTable } from "./unchanged-values.ts";
 
 type Origin = Pick<DecodedRecord, "partition" | "offset" | "timestampMs">;
 
 const columns = [recordColumns[0], recordColumns[2], recordColumns[5]];
 
 /** The last truncate record of each partition. */
-export function truncationsIn(records: readonly DecodedRecord[]): readonly Origin[] {
+export function lastTruncateRecords(records: readonly DecodedRecord[]): readonly Origin[] {
   const all = records.filter(({ isTruncation }) => isTruncation === true);
   return [...new Map(all.map((record) => [record.partition, record])).values()];
 }
@@ -28,7 +28,7 @@ export function isTruncated(truncations: readonly Origin[], { partition, offset,
 
 /** Adds the table's rows that the truncations delete. Rejects with `ObjectStoreError`. */
 export async function withTruncatedRows(
-  { warehouse, metadata }: Omit<LatestTable, "index">,
+  { warehouse, metadata }: Omit<LatestRowsTable, "index">,
   latest: LatestRecords,
   truncations: readonly Origin[],
 ): Promise<LatestRecords> {
@@ -45,7 +45,7 @@ export async function withTruncatedRows(
     for (const [partitions = [], times = [], unfit = []] of readParquetParts(
       await warehouse.read(file.file_path),
       columns,
-      mappedIdsOf(metadata),
+      nameMappingIdsOf(metadata),
     )) {
       for (let row = 0; row < partitions.length; row++, position++) {
         const origin = { partition: Number(partitions[row]), offset: -1, timestampMs: Number(times[row]) / 1000 };

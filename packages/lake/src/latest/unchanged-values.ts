@@ -20,7 +20,7 @@ import { jsonFields } from "../values/json-values.ts";
 import type { KeyIndex } from "./key-index.ts";
 import { fillNestedPlaceholders, hasNestedPlaceholder } from "./rows-as-text.ts";
 
-export interface LatestTable {
+export interface LatestRowsTable {
   readonly warehouse: Warehouse;
   readonly metadata: TableMetadata;
   /** It must have followed the metadata. */
@@ -41,7 +41,7 @@ const unfitColumn = recordColumns[5];
  * resolves to undefined if the values are too large for one commit. Rejects with `ObjectStoreError`.
  */
 export async function withUnchangedValues(
-  table: LatestTable,
+  table: LatestRowsTable,
   records: readonly DecodedRecord[],
   { isLimited }: { readonly isLimited: boolean },
 ): Promise<readonly DecodedRecord[] | undefined> {
@@ -129,7 +129,7 @@ interface RowQuery {
 
 /** Returns these fields of the keys' rows; undefined if they are too large. */
 async function storedRows(
-  { warehouse, metadata, index }: LatestTable,
+  { warehouse, metadata, index }: LatestRowsTable,
   { keys, names, bytesMax }: RowQuery,
 ): Promise<Map<string, Previous> | undefined> {
   const own = currentSchema(metadata).fields.filter(

@@ -8,7 +8,7 @@ import { tableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { appendRows } from "../table/append-rows.ts";
 import { currentManifests, isRewritable } from "../table/live-files.ts";
-import { StoredVersions } from "../table/stored-versions.ts";
+import { MetadataFileVersions } from "../table/stored-versions.ts";
 import { currentSchema, newMetadata, offsetsOf, type Snapshot, type TableMetadata } from "../table/table-metadata.ts";
 import { MemoryStore } from "../testing/memory-store.ts";
 import { readTableRows } from "../testing/rows-of.ts";
@@ -23,7 +23,7 @@ const startMs = 1_700_000_000_000;
 async function openTable() {
   const store = new MemoryStore();
   const { warehouse } = store;
-  const versions = new StoredVersions(warehouse, "orders");
+  const versions = new MetadataFileVersions(warehouse, "orders");
   const { random, clock } = createSimulation({ seed: 1 }).world("writer");
   const { columns, lastId } = initialColumns;
   const owner = { uuid: "u", topic: "orders", topicId: "1", location: warehouse.locationOf("orders") };
@@ -212,5 +212,5 @@ test("orphan removal deletes files that no snapshot references, but never recent
   assert(store.objects.size < filesBefore - 150);
   assert(store.objects.has("shop/orders/data/of-another-engine.parquet"));
   assert.equal((await readTableRows(warehouse, "orders")).length, 64);
-  assert.equal((await new StoredVersions(warehouse, "orders").load())?.number, (await versions.load())?.number);
+  assert.equal((await new MetadataFileVersions(warehouse, "orders").load())?.number, (await versions.load())?.number);
 });

@@ -9,11 +9,11 @@ import { ParquetFile } from "../files/parquet-file.ts";
 import { readFooter } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableAccess } from "../table/append-rows.ts";
-import { addedEntry, storeDataFile } from "../table/data-files.ts";
+import { addedManifestEntry, storeDataFile } from "../table/data-files.ts";
 import {
   currentManifests,
   deletedRows,
-  inexactFiles,
+  filesWithLossyReads,
   isDeleteManifest,
   isRewritable,
   type ListedManifest,
@@ -82,7 +82,7 @@ async function chooseFiles(
   const candidates = new Set(files.filter(isRewritable(metadata)));
   for (;;) {
     const chosen = filesToMerge([...candidates], deleted);
-    const inexact = await inexactFiles(warehouse, metadata, chosen);
+    const inexact = await filesWithLossyReads(warehouse, metadata, chosen);
     if (inexact.length === 0) return chosen;
     for (const entry of inexact) candidates.delete(entry);
   }
@@ -121,7 +121,7 @@ async function writeMerged(
   if (rows === 0) return { moved, added: undefined };
   const stored = await storeDataFile({ warehouse, random }, metadata.location, file.finish(), clock.nowMs());
   // Deletes that other engines commit meanwhile are newer, so they apply to the merged file, too.
-  return { moved, added: { ...addedEntry(stored), sequence_number: metadata["last-sequence-number"] } };
+  return { moved, added: { ...addedManifestEntry(stored), sequence_number: metadata["last-sequence-number"] } };
 }
 
 /**

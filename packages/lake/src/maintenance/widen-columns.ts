@@ -13,16 +13,16 @@ import { declaredTypes } from "../columns/schema-evolution.ts";
 import { entryStatus } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
 import type { TableAccess } from "../table/append-rows.ts";
-import { addedEntry, storeDataFile } from "../table/data-files.ts";
+import { addedManifestEntry, storeDataFile } from "../table/data-files.ts";
 import {
   currentManifests,
   deletedRows,
-  inexactFiles,
+  filesWithLossyReads,
   isDeleteManifest,
   isRewritable,
   liveRows,
 } from "../table/live-files.ts";
-import { replacementProperties } from "../table/replaced-columns.ts";
+import { replacedColumnProperties } from "../table/replaced-columns.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
 import { currentSchema, currentSnapshot, nextSchemaId, type TypeMappingVersion } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
@@ -85,7 +85,7 @@ export async function widenColumns(
   const bytes = old.reduce((sum, { data_file }) => sum + data_file.file_size_in_bytes, 0);
   const isLarge = Number(snapshot?.summary["total-records"] ?? 0) > rowsMax || bytes > bytesMax;
   if (deleted === undefined || isLarge || !old.every(isRewritable(metadata))) return new Set(types.keys());
-  if ((await inexactFiles(warehouse, metadata, old)).length > 0) return new Set(types.keys());
+  if ((await filesWithLossyReads(warehouse, metadata, old)).length > 0) return new Set(types.keys());
   let lastId = metadata["last-column-id"];
   const columns = currentSchema(metadata).fields.map((column): Column => {
     const type = types.get(column.name);
@@ -118,7 +118,7 @@ export async function widenColumns(
     operation: "replace",
     entries: [
       ...old.map((entry) => ({ ...entry, status: entryStatus.deleted, snapshot_id: null })),
-      addedEntry(stored),
+      addedManifestEntry(stored),
     ],
     replaced: new Set(manifests.map(({ manifest }) => manifest.manifest_path)),
     schema,
@@ -128,7 +128,7 @@ export async function widenColumns(
     { action: "add-schema", schema, "last-column-id": lastId },
     { action: "set-current-schema", "schema-id": -1 },
     ...change.updates,
-    { action: "set-properties", updates: replacementProperties(metadata, columns) },
+    { action: "set-properties", updates: replacedColumnProperties(metadata, columns) },
   ] as const;
   await versions.commit(version, { requirements: change.requirements, updates, nowMs });
   return unfit;

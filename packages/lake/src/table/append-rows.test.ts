@@ -9,7 +9,7 @@ import { MemoryStore } from "../testing/memory-store.ts";
 import { readTableRows } from "../testing/rows-of.ts";
 import { jsonValue } from "../values/json-values.ts";
 import { appendRows } from "./append-rows.ts";
-import { StoredVersions } from "./stored-versions.ts";
+import { MetadataFileVersions } from "./stored-versions.ts";
 import { currentSchema, newMetadata, offsetsOf } from "./table-metadata.ts";
 import type { TableVersion } from "./table-versions.ts";
 
@@ -18,12 +18,14 @@ const recordsMax = 60;
 
 async function newTable(store: MemoryStore): Promise<TableVersion> {
   const { columns, lastId } = initialColumns;
-  return new StoredVersions(store.warehouse, "orders").create(newMetadata({ ...table, columns, lastColumnId: lastId }));
+  return new MetadataFileVersions(store.warehouse, "orders").create(
+    newMetadata({ ...table, columns, lastColumnId: lastId }),
+  );
 }
 
 /** Writes a few of the missing records of a partition, as the real writer does. Returns false if there are none. */
 async function writeSome(store: MemoryStore, random: ReturnType<typeof worldOf>["random"], partition: number) {
-  const versions = new StoredVersions(store.warehouse, "orders");
+  const versions = new MetadataFileVersions(store.warehouse, "orders");
   const version = await versions.load();
   assert(version !== undefined);
   const from = offsetsOf(version.metadata).get(partition) ?? 0;
@@ -86,18 +88,18 @@ test("a stale, missing or wrong version hint does not hide the latest commit", a
   await newTable(store);
   while (await writeSome(store, random, 0));
   const hint = "shop/orders/metadata/version-hint.text";
-  const last = (await new StoredVersions(store.warehouse, "orders").load())?.number;
+  const last = (await new MetadataFileVersions(store.warehouse, "orders").load())?.number;
   assert(last !== undefined && last > 5);
   for (const text of ["2", "", "999", "no number"]) {
     store.objects.set(hint, Buffer.from(text));
-    assert.equal((await new StoredVersions(store.warehouse, "orders").load())?.number, last, text);
+    assert.equal((await new MetadataFileVersions(store.warehouse, "orders").load())?.number, last, text);
     assert.equal(store.objects.get(hint)?.toString(), String(last), text);
   }
   // Old versions are deleted.
   for (let version = 1; version < last; version++)
     store.objects.delete(`shop/orders/metadata/v${version}.metadata.json`);
   store.objects.set(hint, Buffer.from("2"));
-  assert.equal((await new StoredVersions(store.warehouse, "orders").load())?.number, last);
+  assert.equal((await new MetadataFileVersions(store.warehouse, "orders").load())?.number, last);
 });
 
 test("a table whose files were deleted no longer exists, even for a reader that has loaded it", async () => {
@@ -105,7 +107,7 @@ test("a table whose files were deleted no longer exists, even for a reader that 
   const { random } = worldOf(1);
   await newTable(store);
   await writeSome(store, random, 0);
-  const versions = new StoredVersions(store.warehouse, "orders");
+  const versions = new MetadataFileVersions(store.warehouse, "orders");
   const { number } = (await versions.load()) ?? {};
   store.objects.delete("shop/orders/metadata/version-hint.text");
   assert.equal((await versions.load())?.number, number);

@@ -7,7 +7,7 @@ import { isSupported } from "../columns/column.ts";
 import type { TableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { type FinishedFile, ParquetFile } from "../files/parquet-file.ts";
-import { addedEntry, storeDataFile } from "./data-files.ts";
+import { addedManifestEntry, storeDataFile } from "./data-files.ts";
 import { type DeletedRows, storeDeletes } from "./row-deletes.ts";
 import { snapshotChange } from "./snapshot-changes.ts";
 import { currentSchema, nextSchemaId, offsetProperties, unfitProperty } from "./table-metadata.ts";
@@ -55,7 +55,7 @@ export async function appendRows(
   const entries: ManifestEntry[] = [];
   const { files, unfitCount } = dataFiles(rows, { hasNewSchema: grown.length > 0 });
   for (const file of files)
-    entries.push(addedEntry(await storeDataFile({ warehouse, random }, metadata.location, file, nowMs)));
+    entries.push(addedManifestEntry(await storeDataFile({ warehouse, random }, metadata.location, file, nowMs)));
   const { deleted = new Map() } = rows;
   const deletes =
     deleted.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata.location, deleted, nowMs)];

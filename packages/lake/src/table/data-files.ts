@@ -26,7 +26,7 @@ export async function storeDataFile(
 }
 
 /** For a file that a commit adds: the snapshot's ids and numbers are valid. */
-export function addedEntry(file: DataFile): ManifestEntry {
+export function addedManifestEntry(file: DataFile): ManifestEntry {
   const { added: status } = entryStatus;
   return { status, snapshot_id: null, sequence_number: null, file_sequence_number: null, data_file: file };
 }

@@ -1,6 +1,6 @@
 /** The files of a snapshot. */
 import { type Cell, type Column, childrenOf, isSupported } from "../columns/column.ts";
-import { isReadExactly } from "../files/foreign-files.ts";
+import { canReadLosslessly } from "../files/foreign-files.ts";
 import {
   entryStatus,
   type ManifestEntry,
@@ -90,7 +90,7 @@ export function isDeleteManifest({ manifest }: ListedManifest): boolean {
   return manifest.content !== manifestContent.data;
 }
 
-/** Returns a test for data files whose rows can be written again without a loss. `inexactFiles` must follow it. */
+/** Returns a test for data files whose rows can be written again without a loss. `filesWithLossyReads` must follow it. */
 export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) => boolean {
   const { fields } = currentSchema(metadata);
   const unsupported = new Set(idsOf(fields.filter((column) => !isSupported(column))));
@@ -109,7 +109,7 @@ export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) =>
 }
 
 /** Returns those files of other engines whose footers show that values would change. Rejects with `ObjectStoreError`. */
-export async function inexactFiles(
+export async function filesWithLossyReads(
   warehouse: Warehouse,
   metadata: TableMetadata,
   entries: readonly ManifestEntry[],
@@ -118,7 +118,7 @@ export async function inexactFiles(
   for (const entry of entries) {
     const { file_path: path } = entry.data_file;
     if (fileCreationMs(path) !== undefined) continue;
-    if (!isReadExactly(readFooter(await warehouse.read(path)), currentSchema(metadata).fields)) inexact.push(entry);
+    if (!canReadLosslessly(readFooter(await warehouse.read(path)), currentSchema(metadata).fields)) inexact.push(entry);
   }
   return inexact;
 }

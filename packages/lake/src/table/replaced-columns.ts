@@ -31,7 +31,7 @@ function replacementOf(metadata: TableMetadata, { id, type }: Column): readonly 
 }
 
 /** The properties for the table's next snapshot, which has `columns` in the positions of the current ones. */
-export function replacementProperties(metadata: TableMetadata, columns: readonly Column[]): Record<string, string> {
+export function replacedColumnProperties(metadata: TableMetadata, columns: readonly Column[]): Record<string, string> {
   const properties: Record<string, string> = {};
   for (const [index, column] of currentSchema(metadata).fields.entries()) {
     const { id } = column;

@@ -3,7 +3,7 @@ import type { Random } from "@samsa/env";
 import type { DataFile, ManifestEntry } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
 import { readParquet } from "../files/read-parquet.ts";
-import { addedEntry, storeDataFile } from "./data-files.ts";
+import { addedManifestEntry, storeDataFile } from "./data-files.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 /** The positions of deleted rows, by the paths of their data files. */
@@ -52,5 +52,5 @@ export async function storeDeletes(
   }
   file.add([paths, rows]);
   const stored = await storeDataFile(access, location, file.finish(), nowMs);
-  return addedEntry({ ...stored, content: positionDeletes });
+  return addedManifestEntry({ ...stored, content: positionDeletes });
 }

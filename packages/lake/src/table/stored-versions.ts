@@ -22,7 +22,7 @@ const loggedVersionsMax = 100;
 const versionsKept = 100;
 const versionsMs = 2 * 3_600_000;
 
-export class StoredVersions implements TableVersions {
+export class MetadataFileVersions implements TableVersions {
   readonly warehouse: Warehouse;
   readonly location: string;
   /** Versions never change. */

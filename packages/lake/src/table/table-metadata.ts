@@ -113,7 +113,7 @@ export function currentSchema(metadata: TableMetadata): TableSchema {
 }
 
 /** The ids of the columns in imported files, by their names. */
-export function mappedIdsOf({ properties }: TableMetadata): ReadonlyMap<string, number> {
+export function nameMappingIdsOf({ properties }: TableMetadata): ReadonlyMap<string, number> {
   const fields: readonly { readonly "field-id"?: number; readonly names?: readonly string[] }[] = JSON.parse(
     properties[nameMappingProperty] ?? "[]",
   );
@@ -140,7 +140,7 @@ export function topicOf({ properties }: TableMetadata): TableTopic | undefined {
 }
 
 /** Whether the table has only the latest row of each key. */
-export function hasLatestRows({ properties }: TableMetadata): boolean {
+export function keepsOnlyLatestRows({ properties }: TableMetadata): boolean {
   return properties[latestProperty] === "true";
 }
 

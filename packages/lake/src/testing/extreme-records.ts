@@ -8,10 +8,10 @@ import {
   orThrow,
   printJson,
   printTypesHeader,
-  readableType,
   type StructType,
   type Type,
   type Value,
+  withReadableEncodings,
 } from "@samsa/values";
 import { extremes } from "@samsa/values/testing";
 import { typeOfColumn } from "../columns/column-types.ts";
@@ -95,7 +95,7 @@ export async function extremeRecords(
     const schema = format === "header" ? "" : schemas[format](name);
     if (typeof schema !== "string") continue;
     const headers =
-      format === "header" ? { "samsa.types": printTypesHeader({ topic, value: readableType(struct) }) } : {};
+      format === "header" ? { "samsa.types": printTypesHeader({ topic, value: withReadableEncodings(struct) }) } : {};
     const source =
       format === "header" ? undefined : { schemaType: format, schema, references: [], dependencies: new Map() };
     const write = source ? writerOf(struct, source, await register(source)) : jsonWriterOf(struct);
@@ -107,7 +107,7 @@ export async function extremeRecords(
 }
 
 function jsonWriterOf(type: Type): (value: Value) => Buffer {
-  return (value) => Buffer.from(printJson(encoder(readableType(type))(value)));
+  return (value) => Buffer.from(printJson(encoder(withReadableEncodings(type))(value)));
 }
 
 function writerOf(type: Type, source: Source, id: number): (value: Value) => Buffer {

@@ -8,12 +8,12 @@ import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { initialColumns } from "../columns/schema-evolution.ts";
 import { mergeFiles } from "../maintenance/merge-files.ts";
 import { currentManifests, deletedRows, isDeleteManifest, liveRows } from "../table/live-files.ts";
-import { StoredVersions } from "../table/stored-versions.ts";
+import { MetadataFileVersions } from "../table/stored-versions.ts";
 import { currentSchema, newMetadata, type TableMetadata, type TypeMappingVersion } from "../table/table-metadata.ts";
 import { positionsOf, progressOf } from "../topics/positions.ts";
 import { RecordAppender } from "../topics/record-appender.ts";
 import { columnsOf } from "../topics/table-state.ts";
-import type { ReadOptions, ReadRecords } from "../topics/topic-reader.ts";
+import type { ReadOptions, ReadResult } from "../topics/topic-reader.ts";
 import { registryValues } from "../values/registry-values.ts";
 import { MemoryStore } from "./memory-store.ts";
 
@@ -47,7 +47,7 @@ export class MemoryTable {
   scanned = 0;
   readonly #options: MemoryTableOptions;
   readonly #partitions: RawRecord[][] = [];
-  readonly #versions = new StoredVersions(this.store.warehouse, memoryTopic);
+  readonly #versions = new MetadataFileVersions(this.store.warehouse, memoryTopic);
   readonly #world = createSimulation({ seed: 1 }).world("writer");
   readonly #appender: RecordAppender;
 
@@ -112,7 +112,7 @@ export class MemoryTable {
     });
   }
 
-  async #read(from: ReadonlyMap<number, { readonly offset: number }>, how: ReadOptions): Promise<ReadRecords> {
+  async #read(from: ReadonlyMap<number, { readonly offset: number }>, how: ReadOptions): Promise<ReadResult> {
     const { scans = true, recordsMax = Number.POSITIVE_INFINITY } = this.#options;
     const records: DecodedRecord[] = [];
     const offsets = new Map<number, number>();

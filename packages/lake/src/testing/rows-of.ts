@@ -2,14 +2,14 @@
 import { zstdDecompressSync } from "node:zlib";
 import { parquetReadObjects } from "hyparquet";
 import { entryStatus, manifestContent, readManifest, readManifestList } from "../files/manifest.ts";
-import { StoredVersions } from "../table/stored-versions.ts";
+import { MetadataFileVersions } from "../table/stored-versions.ts";
 import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 
 type Row = Record<string, unknown>;
 
 export async function readTableRows(warehouse: Warehouse, table: string): Promise<Row[]> {
-  const version = await new StoredVersions(warehouse, table).load();
+  const version = await new MetadataFileVersions(warehouse, table).load();
   return version === undefined ? [] : readSnapshotRows(warehouse, version.metadata);
 }
 

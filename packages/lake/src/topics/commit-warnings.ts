@@ -1,9 +1,9 @@
 /** What a table's readers should know about its records. Commits store it in properties, and `samsa tables` shows it. */
-import { isNested, mapMembers, type Type } from "@samsa/values";
+import { isNested, mapTypeMembers, type Type } from "@samsa/values";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { declaredTypes } from "../columns/schema-evolution.ts";
 import { missingOrderColumn } from "../latest/required-columns.ts";
-import { isTruncated, truncationsIn } from "../latest/truncations.ts";
+import { isTruncated, lastTruncateRecords } from "../latest/truncations.ts";
 import { rollbackProblem } from "../table/replaced-columns.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 
@@ -37,7 +37,7 @@ export function warningProperties(
 }
 
 function keyFormsAfter(stored: string, records: readonly DecodedRecord[]): string {
-  const truncations = truncationsIn(records);
+  const truncations = lastTruncateRecords(records);
   const forms = new Set<string>(truncations.length > 0 ? [] : JSON.parse(stored));
   // Partitions are read one after the other, and the earlier form must come first.
   const keyed = records.filter((record) => record.keyForm !== undefined && !isTruncated(truncations, record));
@@ -51,7 +51,7 @@ function hasNanoseconds(type: Type, seen = new Set<Type>()): boolean {
   if (seen.has(type)) return false;
   seen.add(type);
   let found = false;
-  mapMembers(type, (member) => {
+  mapTypeMembers(type, (member) => {
     found ||= hasNanoseconds(member, seen);
     return member;
   });

@@ -24,7 +24,7 @@ export interface PartitionRange {
   readonly leaderEpoch: number;
 }
 
-export type TopicRanges = ReadonlyMap<number, PartitionRange>;
+export type OffsetRangesByPartition = ReadonlyMap<number, PartitionRange>;
 
 /** Numbers of offsets. Not every offset has a record. */
 export interface LostOffsets {
@@ -83,7 +83,7 @@ export function positionProperties(
 /** `epochEnds`: where the epochs of those positions end in the log that are from earlier leaders. */
 export function progressOf(
   positions: PartitionPositions,
-  ranges: TopicRanges,
+  ranges: OffsetRangesByPartition,
   epochEnds: ReadonlyMap<number, number>,
 ): TableProgress {
   const [behind, moved] = [new Map<number, PartitionPosition>(), new Map<number, PartitionPosition>()];
@@ -108,7 +108,7 @@ export function progressOf(
 }
 
 /** Whether another writer has committed from a leader that is newer than the ranges, or from an unknown one. */
-export function needsNewRanges(positions: PartitionPositions, ranges: TopicRanges): boolean {
+export function areOffsetRangesStale(positions: PartitionPositions, ranges: OffsetRangesByPartition): boolean {
   return Array.from(positions).some(([partition, { leaderEpoch }]) => {
     const range = ranges.get(partition);
     return leaderEpoch < 0 || (range !== undefined && leaderEpoch > range.leaderEpoch);
@@ -122,7 +122,7 @@ export function needsNewRanges(positions: PartitionPositions, ranges: TopicRange
 export function checkNotAheadOfLog(
   { name, topic }: { readonly name: string; readonly topic: string },
   positions: PartitionPositions,
-  ranges: TopicRanges,
+  ranges: OffsetRangesByPartition,
 ): void {
   for (const [partition, { end, leaderEpoch }] of ranges) {
     const position = positions.get(partition);

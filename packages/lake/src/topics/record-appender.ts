@@ -5,16 +5,21 @@ import { evolveColumns } from "../columns/schema-evolution.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import type { ParquetFile } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
-import { DeletionOrder } from "../latest/deletion-order.ts";
+import { TombstoneTimestamps } from "../latest/deletion-order.ts";
 import { KeyIndex } from "../latest/key-index.ts";
 import { type LatestRecords, latestRecords } from "../latest/latest-records.ts";
 import { lacksKeyColumn, missingOrderColumn } from "../latest/required-columns.ts";
-import { isTruncated, truncationsIn, withTruncatedRows } from "../latest/truncations.ts";
+import { isTruncated, lastTruncateRecords, withTruncatedRows } from "../latest/truncations.ts";
 import { withUnchangedValues } from "../latest/unchanged-values.ts";
 import { widenColumns, widerTypes } from "../maintenance/widen-columns.ts";
 import { appendRows } from "../table/append-rows.ts";
 import { rollbackProblem } from "../table/replaced-columns.ts";
-import { currentSchema, hasLatestRows, type TableMetadata, typeMappingVersionOf } from "../table/table-metadata.ts";
+import {
+  currentSchema,
+  keepsOnlyLatestRows,
+  type TableMetadata,
+  typeMappingVersionOf,
+} from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
 import { RecordDecoder } from "../values/record-decoder.ts";
 import { registryProperties, valueReaderFor } from "../values/registry-use.ts";
@@ -23,7 +28,7 @@ import type { ValueReader } from "../values/value-reader.ts";
 import { warningProperties } from "./commit-warnings.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
 import { positionProperties, type TableProgress } from "./positions.ts";
-import type { ReadRecords, TopicReader } from "./topic-reader.ts";
+import type { ReadResult, TopicReader } from "./topic-reader.ts";
 
 export interface RecordAppenderOptions {
   /** The name of the table. */
@@ -40,7 +45,7 @@ export interface RecordAppenderOptions {
   readonly logger: Logger;
 }
 
-interface NextRecords extends ReadRecords {
+interface NextRecords extends ReadResult {
   /** The rows of the other records, which needed no decoding. */
   readonly scanned?: ParquetFile;
 }
@@ -49,7 +54,7 @@ export class RecordAppender {
   readonly #options: RecordAppenderOptions;
   /** Empty if each record is a row. */
   readonly #keys: KeyIndex;
-  readonly #deletions = new DeletionOrder();
+  readonly #deletions = new TombstoneTimestamps();
   /** The names of columns, each with a wider type that it cannot get. */
   readonly #refusedTypes = new Set<string>();
   /** Lowered while the unchanged values of the records are too large for one commit. */
@@ -115,7 +120,7 @@ export class RecordAppender {
   async #read(metadata: TableMetadata, { behind, ends }: TableProgress, listed: FieldTypes): Promise<NextRecords> {
     const { name, topic, versions, reader } = this.#options;
     const values = valueReaderFor(name, metadata, this.#options.values);
-    const [mapping, isLatest] = [typeMappingVersionOf(metadata), hasLatestRows(metadata)];
+    const [mapping, isLatest] = [typeMappingVersionOf(metadata), keepsOnlyLatestRows(metadata)];
     const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
     if (behind.size === 0) return { records: [], offsets: new Map() };
     if (!isLatest) {
@@ -140,8 +145,8 @@ export class RecordAppender {
   }
 
   async #latest(metadata: TableMetadata, all: readonly DecodedRecord[]): Promise<LatestRecords> {
-    if (!hasLatestRows(metadata)) return { records: all, deleted: new Map(), unfitDeleted: 0 };
-    const truncations = truncationsIn(all);
+    if (!keepsOnlyLatestRows(metadata)) return { records: all, deleted: new Map(), unfitDeleted: 0 };
+    const truncations = lastTruncateRecords(all);
     const missing = truncations.length === 0 ? undefined : missingOrderColumn(metadata);
     if (missing !== undefined) throw droppedColumnError(this.#options.name, missing, "apply a truncate record");
     const later = all.filter((record) => !isTruncated(truncations, record));

@@ -7,7 +7,7 @@ import { LakeError } from "../lake-error.ts";
 import {
   currentSchema,
   currentSnapshot,
-  hasLatestRows,
+  keepsOnlyLatestRows,
   type TableMetadata,
   type TableTopic,
   typeMappingVersionOf,
@@ -93,13 +93,13 @@ export async function tableStateOf({
   const summary = (version && currentSnapshot(version.metadata)?.summary) ?? {};
   const count = (key: string) => Number(summary[key] ?? 0);
   const unlisted = version === undefined ? [] : differentColumns(version.metadata, listedColumns);
-  const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && hasLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
+  const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && keepsOnlyLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
   return {
     ...{ name, topic, topicId, lag, listedColumns },
     hasOutdatedColumns: version !== undefined && (typeMappingVersionOf(version.metadata) === 1 || unlisted.length > 0),
     location: writer.versions.location,
     uuid: version?.metadata["table-uuid"] ?? null,
-    isLatest: version !== undefined && hasLatestRows(version.metadata),
+    isLatest: version !== undefined && keepsOnlyLatestRows(version.metadata),
     columns: version === undefined ? [] : columnsOf(version.metadata),
     // Deleted rows are in their files until these are merged.
     rows: count("total-records") - count("total-position-deletes"),

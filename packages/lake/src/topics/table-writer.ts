@@ -18,13 +18,13 @@ import {
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import {
+  areOffsetRangesStale,
   checkNotAheadOfLog,
-  needsNewRanges,
+  type OffsetRangesByPartition,
   type PartitionPositions,
   positionsOf,
   progressOf,
   type TableProgress,
-  type TopicRanges,
 } from "./positions.ts";
 import { randomUuid } from "./random-uuid.ts";
 import { RecordAppender } from "./record-appender.ts";
@@ -60,7 +60,7 @@ const emptyReads = { max: 20, pauseMs: 250 };
 /** One run of `catchUp`. */
 interface Run {
   /** What the table must reach; undefined if it must be requested again. */
-  ranges: TopicRanges | undefined;
+  ranges: OffsetRangesByPartition | undefined;
   emptyReads: number;
 }
 
@@ -196,7 +196,8 @@ export class TableWriter {
     const { commitSlots, committed } = this.#options;
     const version = await this.open();
     const positions = positionsOf(version.metadata);
-    if (run.ranges === undefined || needsNewRanges(positions, run.ranges)) run.ranges = await this.#ranges(positions);
+    if (run.ranges === undefined || areOffsetRangesStale(positions, run.ranges))
+      run.ranges = await this.#ranges(positions);
     const progress = progressOf(positions, run.ranges, await this.#reader.epochEnds(positions, run.ranges));
     committed(progress.offsets);
     if (progress.behind.size + progress.moved.size === 0) return true;
@@ -213,7 +214,7 @@ export class TableWriter {
   }
 
   /** `positions` must have been loaded before: then they cannot be ahead of the ranges because of newer records. */
-  async #ranges(positions: PartitionPositions): Promise<TopicRanges> {
+  async #ranges(positions: PartitionPositions): Promise<OffsetRangesByPartition> {
     const ranges = await this.#reader.ranges();
     checkNotAheadOfLog(this.#options, positions, ranges);
     return ranges;

@@ -1,13 +1,13 @@
 /** Reads the committed records of a topic from given offsets on, a limited part at a time. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, epochEnds, type RawRecord, readOnce } from "@samsa/client/internals";
+import { Deadline, fetchEpochEndOffsets, fetchOnce, type RawRecord } from "@samsa/client/internals";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
 import type { RecordDecoder } from "../values/record-decoder.ts";
-import type { PartitionPosition, PartitionPositions, TopicRanges } from "./positions.ts";
+import type { OffsetRangesByPartition, PartitionPosition, PartitionPositions } from "./positions.ts";
 
-export interface ReadRecords {
+export interface ReadResult {
   readonly records: readonly DecodedRecord[];
   /** The next offset of each partition that was read. */
   readonly offsets: ReadonlyMap<number, number>;
@@ -39,7 +39,7 @@ export class TopicReader {
   }
 
   /** Rejects with `LakeError` if the topic was deleted, and with `KafkaError`. */
-  async ranges(): Promise<TopicRanges> {
+  async ranges(): Promise<OffsetRangesByPartition> {
     const { records } = this.#kafka.admin();
     const partitions = await this.partitions();
     const [starts, ends] = await Promise.all([
@@ -68,7 +68,10 @@ export class TopicReader {
    * Returns where the leader epochs of those positions end that are from earlier leaders. Rejects with `KafkaError`, with
    * FENCED_LEADER_EPOCH if the ranges are outdated.
    */
-  async epochEnds(positions: PartitionPositions, ranges: TopicRanges): Promise<ReadonlyMap<number, number>> {
+  async epochEnds(
+    positions: PartitionPositions,
+    ranges: OffsetRangesByPartition,
+  ): Promise<ReadonlyMap<number, number>> {
     const queries = Array.from(positions).flatMap(([partition, { leaderEpoch }]) => {
       const currentLeaderEpoch = ranges.get(partition)?.leaderEpoch ?? -1;
       return leaderEpoch >= 0 && leaderEpoch < currentLeaderEpoch
@@ -77,11 +80,11 @@ export class TopicReader {
     });
     if (queries.length === 0) return new Map();
     const { cluster } = this.#kafka;
-    return epochEnds(cluster, this.#topic.topic, queries, new Deadline(cluster.world.clock, responseMsMax));
+    return fetchEpochEndOffsets(cluster, this.#topic.topic, queries, new Deadline(cluster.world.clock, responseMsMax));
   }
 
   /** Reads from the leaders of the positions' epochs. Rejects like `epochEnds`, or with the error of `decoder`. */
-  async read(from: PartitionPositions, { rows = rowsMax, ...options }: ReadOptions): Promise<ReadRecords> {
+  async read(from: PartitionPositions, { rows = rowsMax, ...options }: ReadOptions): Promise<ReadResult> {
     const share = { rows: Math.ceil(Math.min(rows, rowsMax) / from.size), bytes: Math.ceil(bytesMax / from.size) };
     const parts = await Promise.all(
       Array.from(from, ([partition, position]) => this.#readPart(partition, position, share, options)),
@@ -106,7 +109,7 @@ export class TopicReader {
     let { offset } = from;
     for (let rows = 0, bytes = 0; ; ) {
       const deadline = new Deadline(cluster.world.clock, responseMsMax);
-      const { records: fetched } = await readOnce(cluster, { topic, partition, offset }, { ...request, deadline });
+      const { records: fetched } = await fetchOnce(cluster, { topic, partition, offset }, { ...request, deadline });
       for (let taken = fetched.take(); taken.length > 0; taken = fetched.take()) {
         for (const record of taken) {
           if (scan?.(partition, record) !== true) {

@@ -1,6 +1,6 @@
 /** The columns of tables without the property `samsa.columns`, which earlier releases created. They are all flat. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { isNested, mapMembers, printJson, type StructType, type Type } from "@samsa/values";
+import { isNested, mapTypeMembers, printJson, type StructType, type Type } from "@samsa/values";
 import type { PrimitiveType } from "../columns/column.ts";
 import { primitiveTypeOf } from "../columns/column-types.ts";
 import type { DecodedValue, FieldTypes } from "../columns/decoded-record.ts";
@@ -46,7 +46,7 @@ function isOpen(type: Type, seen = new Set<Type>()): boolean {
   if (!isNested(type) || seen.has(type)) return false;
   seen.add(type);
   let hasOpenMember = false;
-  mapMembers(type, (member) => {
+  mapTypeMembers(type, (member) => {
     hasOpenMember ||= isOpen(member, seen);
     return member;
   });

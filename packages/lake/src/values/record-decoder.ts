@@ -9,7 +9,7 @@ import {
   isOperation,
   isPlainObject,
   type Operation,
-  placeholderTest,
+  placeholderPredicate,
   printJson,
   type RecordTypes,
   rowTypeOfSourceColumns,
@@ -31,8 +31,8 @@ import { headerOf, headersText, jsonValue, keyText, textOrBytes } from "./json-v
 import { describeKeyFormat, keyBytes, keyFields, keyType } from "./key-fields.ts";
 import { legacyMappingValue } from "./legacy-mapping.ts";
 import {
-  type FieldPlan,
-  fieldPlan,
+  type RecordFieldTypes,
+  resolveFieldTypes,
   structFieldsOf,
   structOf,
   typeOfConnectSchema,
@@ -59,12 +59,12 @@ interface ReadValue extends DecodedValue {
 
 /** Connect's transform `unwrap` turns a truncate record into one with this header, and without a key and a value. */
 const truncateHeader = "__samsa.truncate";
-const isDefaultPlaceholder = placeholderTest();
+const isDefaultPlaceholder = placeholderPredicate();
 
 export class RecordDecoder {
   readonly #options: RecordDecoderOptions;
   readonly #headers = new TypesHeaderReader();
-  readonly #plans = new Memo<FieldPlan>();
+  readonly #plans = new Memo<RecordFieldTypes>();
   readonly #keyTypes = new Memo<StructType>();
   readonly #connectTypes = new Memo<Type>();
   readonly #sourceTypes = new Memo<Pick<RecordTypes, "envelope" | "value"> | undefined>();
@@ -153,14 +153,14 @@ export class RecordDecoder {
     const key = header?.envelope !== undefined && !isLatest ? undefined : this.#keyOf(record, header);
     const declared = header ?? (operation && this.#ofSourceColumns(value.fields as Fields));
     const { struct, types } = this.#plans.get([schema, declared, key?.type, isRow], () =>
-      fieldPlan({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
+      resolveFieldTypes({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
     );
     const own = isRow ? structFieldsOf(value.fields?.get("after"), struct) : value.fields;
     const isTombstone = value.isTombstone === true;
     const fields = key && (own || isTombstone) ? new Map([...key.fields, ...withoutNulls(own)]) : own;
     const canHavePlaceholder = isLatest || operation !== undefined || header !== undefined;
     const isPlaceholder = canHavePlaceholder
-      ? this.#placeholderTests.get([header?.placeholder], () => placeholderTest(header?.placeholder))
+      ? this.#placeholderTests.get([header?.placeholder], () => placeholderPredicate(header?.placeholder))
       : undefined;
     return { fields, types, text, hasSchema, isTombstone, isPlaceholder, keyForm };
   }

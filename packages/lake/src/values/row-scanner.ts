@@ -7,7 +7,7 @@
  */
 import type { RawRecord } from "@samsa/client/internals";
 import { JsonScanner } from "@samsa/values";
-import { type CellConverter, cellConverter, UnfitRemainder } from "../columns/cells.ts";
+import { type CellConverter, cellConverter, UnfitCellValue } from "../columns/cells.ts";
 import { type Cell, type Column, isRecordColumn, isSupported } from "../columns/column.ts";
 import { type DecodedValue, type FieldTypes, JsonText } from "../columns/decoded-record.ts";
 import { recordColumnIndexes, timestampCell } from "../columns/table-rows.ts";
@@ -142,7 +142,7 @@ export class RowScanner {
     }
     const value = isNested ? new JsonText(scanner.readText()) : scanner.readValue("exact");
     const cell = value === null ? null : (slot.cellOf as CellConverter)(value, plainRecord);
-    if (cell instanceof UnfitRemainder) return false;
+    if (cell instanceof UnfitCellValue) return false;
     slot.bytes = undefined;
     slot.cell = cell;
     return true;

@@ -34,7 +34,7 @@ export function structOf(type: Type | undefined): StructType | undefined {
 }
 
 /** Where the types of a record's fields come from. */
-export interface TypeSources {
+export interface FieldTypeSources {
   readonly schema: Type | undefined;
   /** From the header, or from an envelope's `source.columns`. */
   readonly declared: Pick<RecordTypes, "envelope" | "value"> | undefined;
@@ -46,13 +46,16 @@ export interface TypeSources {
   readonly isJson: boolean;
 }
 
-export interface FieldPlan {
+export interface RecordFieldTypes {
   /** The type of the value, or of its row. */
   readonly struct: StructType | undefined;
   readonly types: FieldTypes | undefined;
 }
 
-export function fieldPlan({ schema, declared, key, isRow, isJson }: TypeSources, listed: FieldTypes): FieldPlan {
+export function resolveFieldTypes(
+  { schema, declared, key, isRow, isJson }: FieldTypeSources,
+  listed: FieldTypes,
+): RecordFieldTypes {
   const value = declared?.value && (declared.envelope === undefined ? declared.value : envelopeType(declared.value));
   const whole = structOf(schema && value ? withDeclaredTypes(schema, value) : (schema ?? value));
   const struct = isRow ? structOf(whole?.fields.find(({ name }) => name === "after")?.type) : whole;

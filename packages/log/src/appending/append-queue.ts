@@ -1,6 +1,6 @@
 /**
  * Writes a partition's appends to its active segment: validated batches wait until the end of the event loop's turn
- * (write-turns.ts) and are written together.
+ * (append-coalescer.ts) and are written together.
  *
  * Invariants: results are returned in the order of the appends, never synchronously; a batch's effects (log end offset,
  * producers, epochs, indexes, tail cache) are applied after its write and before its result is returned; if a write
@@ -17,7 +17,7 @@ import type { PartitionState } from "../partition-state.ts";
 import type { ProducerChange } from "../producers/producer-entry.ts";
 import type { Flusher } from "../segments/flusher.ts";
 import type { Segment } from "../segments/segment.ts";
-import type { TurnWriter, WriteTurns } from "./write-turns.ts";
+import type { AppendCoalescer, CoalescedAppendWriter } from "./append-coalescer.ts";
 
 /** With more bytes than this waiting for a slow disk, further appends are refused. */
 const queuedBytesMax = 64 * 1024 * 1024;
@@ -42,14 +42,14 @@ export interface QueuedAppend {
   readonly completion: { readonly result: AppendResult; readonly done: (result: AppendResult) => void } | undefined;
 }
 
-export class AppendQueue implements TurnWriter<QueuedAppend> {
+export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   readonly #state: PartitionState;
-  readonly #turns: WriteTurns<QueuedAppend>;
-  /** The queue's slot in `WriteTurns`; -1 if it has none. */
+  readonly #turns: AppendCoalescer<QueuedAppend>;
+  /** The queue's slot in `AppendCoalescer`; -1 if it has none. */
   #slot = -1;
   /**
    * Appends that wait longer than a turn, because a write is in progress or the queue is held. They come before all
-   * those in `WriteTurns`. Usually there are none, and the array is undefined.
+   * those in `AppendCoalescer`. Usually there are none, and the array is undefined.
    */
   #queue: QueuedAppend[] | undefined;
   #queuedBytes = 0;

@@ -2,7 +2,7 @@
  * Validates a batch before the leader assigns its offsets, in Kafka's order: frame and magic, base offset, size, CRC,
  * the consistency of the header, then every record's lengths (compressed batches are decompressed for that). An
  * accepted batch is changed in place: base offset and leader epoch, and if necessary timestamp type, largest timestamp
- * and CRC. A batch that would block the event loop is left to long-batch-validation.ts.
+ * and CRC. A batch that would block the event loop is left to large-batch-validation.ts.
  *
  * Invariants: a rejected batch is unchanged; an append is exactly one batch, as Kafka requires since message format v2;
  * at most `syncBatchBytesMax` are decompressed here.
@@ -14,8 +14,8 @@ import {
   compression,
   decompress,
   forEachRecord,
+  type RecordValidationResult,
   type RecordView,
-  type RecordWalk,
   recordBatch,
   recordBatchHeaderBytes,
   recordBatchOverheadBytes,
@@ -73,12 +73,12 @@ export interface InvalidBatch {
 }
 
 /** A batch with a valid frame and header whose records have not been validated yet. */
-export interface LongBatch {
+export interface LargeBatch {
   readonly valid: undefined;
   readonly framed: Buffer;
 }
 
-export function validateAppend(records: Buffer, context: ValidationContext): ValidBatch | InvalidBatch | LongBatch {
+export function validateAppend(records: Buffer, context: ValidationContext): ValidBatch | InvalidBatch | LargeBatch {
   const framed = frameOf(records);
   if (typeof framed !== "object") return invalidBatch(framed);
   const problem = headerProblem(framed, context);
@@ -178,7 +178,7 @@ function hasSafeProducerId(b: Buffer): boolean {
  * Returns whether single records may be invalid (missing keys on compacted topics, timestamps out of range). Only then
  * are the records checked one by one.
  */
-export function mayHaveInvalidRecords(b: Buffer, walk: RecordWalk, context: ValidationContext): boolean {
+export function mayHaveInvalidRecords(b: Buffer, walk: RecordValidationResult, context: ValidationContext): boolean {
   if (context.origin !== "client") return false;
   const { config, nowMs } = context;
   if (isCompressed(b) && walk.recordsBytes > config.maxDecompressedMessageBytes) return true;
@@ -283,7 +283,7 @@ function summaryOf(recordErrors: readonly RecordError[]): string {
 export function acceptBatch(
   b: Buffer,
   convertedBytes: Buffer | undefined,
-  walk: RecordWalk,
+  walk: RecordValidationResult,
   context: ValidationContext,
 ): ValidBatch | InvalidBatch {
   const { config, nowMs } = context;

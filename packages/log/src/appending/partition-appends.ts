@@ -5,7 +5,7 @@
  */
 import { errorCode } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import { memoryToolsOf } from "../batches/pausing-work-runner.ts";
+import { memoryAllocatorOf } from "../batches/incremental-work-runner.ts";
 import {
   type AppendAtOffsetsRequest,
   type AppendRequest,
@@ -23,8 +23,8 @@ import {
   validateAppend,
 } from "./append-validation.ts";
 import { batchesAtOffsets } from "./batches-at-offsets.ts";
-import { LongBatchValidation } from "./long-batch-validation.ts";
-import { mustWait, type UnfinishedAppend, WaitingAppends } from "./waiting-appends.ts";
+import { LargeBatchValidation } from "./large-batch-validation.ts";
+import { mustDeferAppend, type UnfinishedAppend, WaitingAppends } from "./waiting-appends.ts";
 
 export class PartitionAppends {
   readonly #state: PartitionState;
@@ -38,7 +38,7 @@ export class PartitionAppends {
   }
 
   append(request: AppendRequest, done: (result: AppendResult) => void): void {
-    if (this.#waiting !== undefined || mustWait(request, this.#state.context.inflationBudget)) {
+    if (this.#waiting !== undefined || mustDeferAppend(request, this.#state.context.inflationBudget)) {
       this.#waitingAppends().take(request, done);
       return;
     }
@@ -67,8 +67,8 @@ export class PartitionAppends {
       this.#enqueue(request, { valid, nowMs: context.nowMs }, done);
       return undefined;
     }
-    const validation = new LongBatchValidation(valid.framed, {
-      ...memoryToolsOf(this.#state.context),
+    const validation = new LargeBatchValidation(valid.framed, {
+      ...memoryAllocatorOf(this.#state.context),
       context: () => this.#validationContext(request),
     });
     const finish = (outcome: ValidBatch | InvalidBatch): void => {

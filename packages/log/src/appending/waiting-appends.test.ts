@@ -5,10 +5,10 @@ import { createBufferPool } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import fc from "fast-check";
-import { InflationBudget } from "../long-work/inflation-budget.ts";
+import { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import { MemoryBudget } from "../long-work/memory-budget.ts";
 import { batchOf, collectingLogger, frozenClock, smallConfig, TestLog } from "../test-log.ts";
-import { LongBatchValidation } from "./long-batch-validation.ts";
+import { LargeBatchValidation } from "./large-batch-validation.ts";
 import { WaitingAppends } from "./waiting-appends.ts";
 
 const config = { ...smallConfig, segmentBytes: 1 << 26, maxMessageBytes: 1 << 23 };
@@ -102,7 +102,7 @@ test("appends over the limit of the wait queue are rejected in order, and a new 
 
 test("partitions share the time for decompression fairly", async () => {
   const { clock, runTurns } = frozenClock();
-  const turns = new InflationBudget(clock);
+  const turns = new DecompressionBudget(clock);
   const seen: string[] = [];
   const left = { a: 3, b: 3 };
   const resume = (name: "a" | "b") => (): void => {
@@ -252,7 +252,7 @@ test("requests for decompression memory wait in order, and a sole request may ex
 for (const isGranted of [false, true]) {
   test(`an append that fails ${isGranted ? "after memory was granted" : "while waiting for memory"} leaks none`, async () => {
     const { clock, runTurns } = frozenClock();
-    const turns = new InflationBudget(clock);
+    const turns = new DecompressionBudget(clock);
     const { memory } = turns;
     const pool = createBufferPool({ bytesMax: 1 << 24 });
     const results: number[] = [];
@@ -270,7 +270,7 @@ for (const isGranted of [false, true]) {
       { clock, threads: { run: () => {} }, turns, logger: collectingLogger([]) },
       {
         append: ({ records }) => {
-          const validation = new LongBatchValidation(records, {
+          const validation = new LargeBatchValidation(records, {
             takeMemory: (sizeInBytes) => pool.take(sizeInBytes),
             releaseReserved: (bytes) => memory.release(bytes),
             context: () => context,

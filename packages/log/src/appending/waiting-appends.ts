@@ -1,6 +1,6 @@
 /**
  * A partition's appends that wait to be validated: for a turn of the event loop that may still decompress
- * (inflation-budget.ts), or for the long batch before them.
+ * (decompression-budget.ts), or for the long batch before them.
  *
  * Invariant: a partition's appends are validated in the order in which they arrived, compressed or not; each is
  * validated or refused once.
@@ -9,10 +9,10 @@ import type { Logger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { isCompressed } from "../batches/batch-inflation.ts";
-import type { PausingWork } from "../batches/long-batch.ts";
-import { PausingWorkRunner, type PausingWorkTools } from "../batches/pausing-work-runner.ts";
+import { type IncrementalWorkContext, IncrementalWorkRunner } from "../batches/incremental-work-runner.ts";
+import type { IncrementalWork } from "../batches/long-batch.ts";
 import { errorWithStack } from "../files/storage-error.ts";
-import type { InflationBudget } from "../long-work/inflation-budget.ts";
+import type { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import type { AppendRequest, AppendResult } from "../partition-log-api.ts";
 import { type InvalidBatch, invalidBatch, type ValidBatch } from "./append-validation.ts";
 
@@ -23,12 +23,12 @@ type Outcome = ValidBatch | InvalidBatch;
 
 /** The rest of an append whose validation would block the event loop. */
 export interface UnfinishedAppend {
-  readonly work: PausingWork<Outcome>;
+  readonly work: IncrementalWork<Outcome>;
   /** Called once, unless the append was refused meanwhile. */
   finish(outcome: Outcome): void;
 }
 
-interface Tools extends PausingWorkTools {
+interface Tools extends IncrementalWorkContext {
   readonly logger: Logger;
 }
 
@@ -52,7 +52,7 @@ interface WaitingAppendsActions {
 }
 
 /** Returns whether an append must wait for a later turn: it is compressed, and this turn has decompressed enough. */
-export function mustWait({ records }: AppendRequest, turns: InflationBudget): boolean {
+export function mustDeferAppend({ records }: AppendRequest, turns: DecompressionBudget): boolean {
   return turns.isSpent && records.length >= recordBatchHeaderBytes && isCompressed(records);
 }
 
@@ -63,7 +63,7 @@ export class WaitingAppends {
   #waiting: WaitingAppend[] = [];
   #waitingBytes = 0;
   /** The validation of the first waiting append. */
-  #inProgress: PausingWorkRunner<Outcome> | undefined;
+  #inProgress: IncrementalWorkRunner<Outcome> | undefined;
   #unfinished = 0;
   #isAdvancing = false;
   #idle: (() => void)[] = [];
@@ -75,7 +75,7 @@ export class WaitingAppends {
   }
 
   take(request: AppendRequest, done: Done): void {
-    if (this.#waiting.length === 0 && !mustWait(request, this.#tools.turns)) {
+    if (this.#waiting.length === 0 && !mustDeferAppend(request, this.#tools.turns)) {
       const left = this.#actions.append(request, done);
       if (left !== undefined) this.begin(request, done, left);
       return;
@@ -115,7 +115,7 @@ export class WaitingAppends {
   /** Returns false if the batch must wait for a later turn. */
   #validateFirst(): boolean {
     const { request, done } = this.#waiting[0] as WaitingAppend;
-    if (request !== undefined && mustWait(request, this.#tools.turns)) {
+    if (request !== undefined && mustDeferAppend(request, this.#tools.turns)) {
       this.#tools.turns.wait(this.#resume);
       return false;
     }
@@ -144,7 +144,10 @@ export class WaitingAppends {
       }
       if (this.#unfinished === 0) for (const resolve of this.#idle.splice(0)) resolve();
     };
-    const runner = new PausingWorkRunner<Outcome>(this.#tools, work, { ended, failed: (error) => this.#failed(error) });
+    const runner = new IncrementalWorkRunner<Outcome>(this.#tools, work, {
+      ended,
+      failed: (error) => this.#failed(error),
+    });
     this.#inProgress = runner;
     runner.go();
   }

@@ -11,13 +11,13 @@ import { inflatedBytesMax } from "./batch-inflation.ts";
 export const relativeOffsetMax = 0x7fffffff;
 
 /** Returns what is wrong with the batch; undefined if it is valid here. All of its frame must be in the buffer. */
-export function batchProblem(
+export function batchValidationError(
   b: Buffer,
   at: number,
   expected: { readonly segmentBaseOffset: number; readonly nextOffset: number },
 ): string | undefined {
   try {
-    return crcProblem(b, at) ?? offsetsProblem(b, at, expected);
+    return crcValidationError(b, at) ?? offsetValidationError(b, at, expected);
   } catch (error) {
     if (error instanceof ProtocolError) return error.message;
     throw error;
@@ -25,14 +25,14 @@ export function batchProblem(
 }
 
 /** Throws ProtocolError if an old message set is invalid. */
-export function crcProblem(b: Buffer, at: number): string | undefined {
+export function crcValidationError(b: Buffer, at: number): string | undefined {
   if (recordBatch.magic(b, at) === 2) return recordBatch.isCrcValid(b, at) ? undefined : "CRC does not match";
   readMessageSet(b.subarray(at, at + recordBatch.sizeInBytes(b, at)), { decompressedBytesMax: inflatedBytesMax });
   return undefined;
 }
 
 /** Throws ProtocolError on an invalid offset. */
-export function offsetsProblem(
+export function offsetValidationError(
   b: Buffer,
   at: number,
   { segmentBaseOffset, nextOffset }: { readonly segmentBaseOffset: number; readonly nextOffset: number },

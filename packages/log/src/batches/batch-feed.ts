@@ -11,11 +11,11 @@ import { endOfBatch, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol
 import type { CachedFile } from "../files/file-cache.ts";
 import type { Throttle } from "../long-work/throttle.ts";
 import type { TimeSlice } from "../long-work/time-slice.ts";
-import { readPiece } from "./batch-scanner.ts";
+import { readChunk } from "./batch-scanner.ts";
 
 const pieceBytes = 256 * 1024;
 
-export interface FeedOptions {
+export interface VisitBatchesOptions {
   readonly pool: BufferPool;
   readonly slice: TimeSlice;
   readonly throttle: Throttle;
@@ -24,14 +24,14 @@ export interface FeedOptions {
 }
 
 /** Returns false to stop. */
-export type FeedVisitor = (b: Buffer, at: number) => boolean | Promise<boolean>;
+export type AsyncBatchVisitor = (b: Buffer, at: number) => boolean | Promise<boolean>;
 
 /** Rejects with `FileSystemError`, `ProtocolError`, or whatever the visitor or `checkAborted` throws. */
-export async function feedBatches(
+export async function visitBatchesThrottled(
   cached: CachedFile,
   range: { readonly from: number; readonly to: number },
-  options: FeedOptions,
-  visit: FeedVisitor,
+  options: VisitBatchesOptions,
+  visit: AsyncBatchVisitor,
 ): Promise<void> {
   const file = cached.pin();
   let ahead: Promise<ReadPiece> | undefined;
@@ -79,7 +79,7 @@ interface ReadPiece {
 async function readPieceOf(file: File, pool: BufferPool, length: number, position: number): Promise<ReadPiece> {
   const piece = pool.take(length);
   try {
-    return { piece, bytes: piece.bytes.subarray(0, await readPiece(file, piece, position)) };
+    return { piece, bytes: piece.bytes.subarray(0, await readChunk(file, piece, position)) };
   } catch (error) {
     piece.release();
     throw error;
@@ -100,7 +100,11 @@ function endOfWhole(b: Buffer): number {
 }
 
 /** Visits the whole batches. Resolves to false if the visitor has stopped. */
-async function feedPiece(b: Buffer, { slice, checkAborted }: FeedOptions, visit: FeedVisitor): Promise<boolean> {
+async function feedPiece(
+  b: Buffer,
+  { slice, checkAborted }: VisitBatchesOptions,
+  visit: AsyncBatchVisitor,
+): Promise<boolean> {
   let at = 0;
   while (at < b.length) {
     const end = at + recordBatch.sizeInBytes(b, at);

@@ -5,10 +5,10 @@
 import { ProtocolError } from "@samsa/protocol";
 import {
   type Compression,
+  canDecompressIncrementally,
   compression,
   declaredInflatedBytes,
-  inflatesBeyond,
-  inflatesInSteps,
+  decompressedSizeExceeds,
   recordBatch,
   recordBatchHeaderBytes,
 } from "@samsa/protocol/records";
@@ -21,7 +21,7 @@ export const inflatedBytesMax = 256 * 1024 * 1024;
  */
 export const appendInflatedBytesMax = 64 * 1024 * 1024;
 /** The most bytes that a batch may decompress to at once if `wouldBlockEventLoop` is false: one zstd block. */
-export const inflatedAtOnceMax = 128 * 1024;
+export const syncDecompressedBytesMax = 128 * 1024;
 /** The most bytes that are decompressed or converted at once. That takes 0.1 to 0.2 ms. */
 export const syncBatchBytesMax = 64 * 1024;
 /** The most records that are parsed at once. */
@@ -48,18 +48,18 @@ export function wouldBlockEventLoop(b: Buffer): boolean {
   // Uncompressed, or an unknown codec.
   if (codec === compression.NONE) return false;
   const stored = b.subarray(recordBatchHeaderBytes);
-  if (inflatesInSteps(codec)) return isOver(codec, stored);
+  if (canDecompressIncrementally(codec)) return isOver(codec, stored);
   // Reading this many compressed bytes takes time even if they decompress to almost nothing.
   if (stored.length > syncBatchBytesMax) return true;
   const claimed = declaredInflatedBytes(codec, stored) ?? 0;
-  if (codec === compression.ZSTD && stored.length <= shortZstdBytesMax) return claimed > inflatedAtOnceMax;
+  if (codec === compression.ZSTD && stored.length <= shortZstdBytesMax) return claimed > syncDecompressedBytesMax;
   return claimed > syncBatchBytesMax;
 }
 
 /** Returns false for malformed content, which is rejected when it is decompressed. */
-function isOver(codec: Parameters<typeof inflatesBeyond>[0], stored: Buffer): boolean {
+function isOver(codec: Parameters<typeof decompressedSizeExceeds>[0], stored: Buffer): boolean {
   try {
-    return inflatesBeyond(codec, stored, syncBatchBytesMax);
+    return decompressedSizeExceeds(codec, stored, syncBatchBytesMax);
   } catch (error) {
     if (error instanceof ProtocolError) return false;
     throw error;

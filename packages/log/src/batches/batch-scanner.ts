@@ -71,7 +71,7 @@ export async function scanFile(
       const from = position;
       const read = pace?.isQuick(length)
         ? pace.timed(length, () => file.readNow(piece.bytes, from))
-        : await readPiece(file, piece, position);
+        : await readChunk(file, piece, position);
       const visited = visitPiece(piece.bytes.subarray(0, read), position, visit);
       position += visited.consumed;
       if (visited.stop !== undefined) {
@@ -96,7 +96,7 @@ function incomplete(to: number, position: number): ScanResult {
   return { position, problem: `incomplete batch: ${to - position} bytes remain`, isCutOff: true };
 }
 
-export function readPiece(file: File, piece: SharedBuffer, position: number): Promise<number> {
+export function readChunk(file: File, piece: SharedBuffer, position: number): Promise<number> {
   return new Promise((resolve, reject) => {
     file.read(piece.bytes, position, (error, bytesRead) => {
       if (error === undefined) resolve(bytesRead);

@@ -1,36 +1,36 @@
 /**
  * Processes a batch that would block the event loop, because it decompresses to more than 64 KiB or has very many
  * records. The work is a generator that yields regularly: gzip and zstd run in the thread pool, everything else in
- * steps of about 0.1 ms. `pausing-work-runner.ts` runs it.
+ * steps of about 0.1 ms. `incremental-work-runner.ts` runs it.
  *
  * Invariants: memory is taken only within the node's budget, and returned by `release` however the work ends; the
  * batch must not change until then.
  */
-import type { PoolWork, SharedBuffer } from "@samsa/env";
+import type { SharedBuffer, ThreadPoolTask } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import {
   beginInflation,
-  type CodecWork,
   type Compression,
+  type CompressionTask,
+  canDecompressIncrementally,
   compressInBackground,
   compression,
+  DecompressedSizeError,
   declaredInflatedBytes,
+  decompressTask,
   forEachRecord,
-  InflatesTooFarError,
-  inflatesInSteps,
-  inflateWork,
   type RecordView,
   recordBatch,
   recordBatchHeaderBytes,
-  releaseInflated,
+  releaseDecompressed,
   visitRecords,
 } from "@samsa/protocol/records";
-import { codecOf, inflatedAtOnceMax, isCompressed, wouldBlockEventLoop } from "./batch-inflation.ts";
+import { codecOf, isCompressed, syncDecompressedBytesMax, wouldBlockEventLoop } from "./batch-inflation.ts";
 
 /** The bytes that are decompressed, checksummed or compressed per step. */
-export const stepBytes = 64 * 1024;
+export const bytesPerStep = 64 * 1024;
 /** The records that are parsed per step. */
-export const stepRecords = 8 * 1024;
+export const recordsPerStep = 8 * 1024;
 
 /** Returns the v2 batch at `at`. */
 export function batchAt(b: Buffer, at: number): Buffer {
@@ -39,37 +39,37 @@ export function batchAt(b: Buffer, at: number): Buffer {
 
 /**
  * Visits the records of a stored v2 batch synchronously. If that would take too long, it visits none and returns false:
- * use `LongBatchMemory.records` with `batchAt` then. Throws ProtocolError.
+ * use `LargeBatchMemory.records` with `batchAt` then. Throws ProtocolError.
  */
 export function tryVisitRecordsSync(b: Buffer, at: number, visit: (record: RecordView) => void): boolean {
   if (wouldBlockEventLoop(batchAt(b, at))) return false;
   try {
-    forEachRecord(b, at, { decompressedBytesMax: inflatedAtOnceMax }, visit);
+    forEachRecord(b, at, { decompressedBytesMax: syncDecompressedBytesMax }, visit);
     return true;
   } catch (error) {
     // The stream consists of several gzip members, and only the size of the last one was known.
-    if (error instanceof InflatesTooFarError) return false;
+    if (error instanceof DecompressedSizeError) return false;
     throw error;
   }
 }
 
 /** Yields to other work, then continues. */
-export class StepPause {}
-export const pause = new StepPause();
+export class YieldToEventLoop {}
+export const yieldToEventLoop = new YieldToEventLoop();
 
 /** Continues when the thread pool has finished the work. */
-export class PoolPause {
-  readonly work: PoolWork<Buffer>;
+export class WaitForThreadPool {
+  readonly work: ThreadPoolTask<Buffer>;
   error: Error | undefined;
   result: Buffer | undefined;
 
-  constructor(work: CodecWork<Buffer>) {
+  constructor(work: CompressionTask<Buffer>) {
     this.work = work;
   }
 }
 
 /** Continues when the node's memory budget has room for this many bytes. */
-export class MemoryPause {
+export class WaitForMemory {
   readonly bytes: number;
   /** The bytes are reserved from then on, even if the work is cancelled before it continues. */
   isGranted = false;
@@ -79,30 +79,30 @@ export class MemoryPause {
   }
 }
 
-export type Pause = StepPause | PoolPause | MemoryPause;
-export type PausingWork<T> = Generator<Pause, T, undefined>;
+export type Suspension = YieldToEventLoop | WaitForThreadPool | WaitForMemory;
+export type IncrementalWork<T> = Generator<Suspension, T, undefined>;
 
-export interface MemoryTools {
+export interface MemoryAllocator {
   takeMemory(sizeInBytes: number): SharedBuffer;
   releaseReserved(bytes: number): void;
 }
 
 /** The memory for one batch: its share of the node's memory budget, and the buffer that it is decompressed into. */
-export class LongBatchMemory {
-  readonly #tools: MemoryTools;
+export class LargeBatchMemory {
+  readonly #tools: MemoryAllocator;
   readonly #inflatedBytesMax: number;
   #reservedBytes = 0;
   #memory: SharedBuffer | undefined;
   #inflated: Buffer | undefined;
 
   /** Batches that decompress to more than `inflatedBytesMax` are refused. */
-  constructor(tools: MemoryTools, inflatedBytesMax: number) {
+  constructor(tools: MemoryAllocator, inflatedBytesMax: number) {
     this.#tools = tools;
     this.#inflatedBytesMax = inflatedBytesMax;
   }
 
-  *reserve(bytes: number): PausingWork<void> {
-    const granted = new MemoryPause(bytes);
+  *reserve(bytes: number): IncrementalWork<void> {
+    const granted = new WaitForMemory(bytes);
     try {
       yield granted;
     } finally {
@@ -114,19 +114,19 @@ export class LongBatchMemory {
    * Returns the decompressed records of a v2 batch, valid until `release`. `times`: reserves this multiple of their
    * size. Throws ProtocolError.
    */
-  *records(framed: Buffer, times = 1): PausingWork<Buffer> {
+  *records(framed: Buffer, times = 1): IncrementalWork<Buffer> {
     const stored = framed.subarray(recordBatchHeaderBytes);
     if (!isCompressed(framed)) return stored;
     const codec = codecOf(framed);
     if (codec === compression.NONE) throw new ProtocolError("", "unknown compression type");
-    if (inflatesInSteps(codec)) {
+    if (canDecompressIncrementally(codec)) {
       const inflation = beginInflation(codec, stored, this.#inflatedBytesMax);
       yield* this.reserve(inflation.memoryBytes * times);
       this.#memory = this.#tools.takeMemory(inflation.memoryBytes);
       inflation.begin(this.#memory.bytes);
       for (;;) {
-        const inflated = inflation.step(stepBytes);
-        yield pause;
+        const inflated = inflation.step(bytesPerStep);
+        yield yieldToEventLoop;
         if (inflated !== undefined) return inflated;
       }
     }
@@ -134,19 +134,19 @@ export class LongBatchMemory {
     const claimed = Math.min(most, declaredInflatedBytes(codec, stored) ?? most);
     yield* this.reserve(claimed * times);
     try {
-      this.#inflated = yield* elsewhere(inflateWork(codec, stored, claimed));
+      this.#inflated = yield* elsewhere(decompressTask(codec, stored, claimed));
     } catch (error) {
-      if (!(error instanceof InflatesTooFarError) || claimed === most) throw error;
+      if (!(error instanceof DecompressedSizeError) || claimed === most) throw error;
       // The stream has several gzip members, or contains a wrong size.
       this.release();
       yield* this.reserve(most * times);
-      this.#inflated = yield* elsewhere(inflateWork(codec, stored, most));
+      this.#inflated = yield* elsewhere(decompressTask(codec, stored, most));
     }
     return this.#inflated;
   }
 
   release(): void {
-    if (this.#inflated !== undefined) releaseInflated(this.#inflated);
+    if (this.#inflated !== undefined) releaseDecompressed(this.#inflated);
     this.#inflated = undefined;
     this.#memory?.release();
     this.#memory = undefined;
@@ -156,7 +156,7 @@ export class LongBatchMemory {
 }
 
 /**
- * Visits the batch's `records` (from `LongBatchMemory.records`) until `areEnough` returns true, which is checked once
+ * Visits the batch's `records` (from `LargeBatchMemory.records`) until `areEnough` returns true, which is checked once
  * per step. Throws ProtocolError.
  */
 export function* visitInSteps(
@@ -164,24 +164,29 @@ export function* visitInSteps(
   records: Buffer,
   visit: (record: RecordView) => void,
   areEnough: () => boolean = () => false,
-): PausingWork<void> {
+): IncrementalWork<void> {
   const cursor = { at: 0, index: 0 };
-  while (!visitRecords(framed, 0, records, records.length, cursor, stepRecords, visit) && !areEnough()) yield pause;
+  while (!visitRecords(framed, 0, records, records.length, cursor, recordsPerStep, visit) && !areEnough())
+    yield yieldToEventLoop;
 }
 
 /** `level` as for `compress`. */
-export function* compressedInSteps(codec: Compression, level: number | undefined, bytes: Buffer): PausingWork<Buffer> {
+export function* compressedInSteps(
+  codec: Compression,
+  level: number | undefined,
+  bytes: Buffer,
+): IncrementalWork<Buffer> {
   const work = compressInBackground(codec, level, bytes);
   if ("start" in work) return yield* elsewhere(work);
   for (;;) {
-    const compressed = work.step(stepBytes);
-    yield pause;
+    const compressed = work.step(bytesPerStep);
+    yield yieldToEventLoop;
     if (compressed !== undefined) return compressed;
   }
 }
 
-function* elsewhere(work: CodecWork<Buffer>): PausingWork<Buffer> {
-  const inPool = new PoolPause(work);
+function* elsewhere(work: CompressionTask<Buffer>): IncrementalWork<Buffer> {
+  const inPool = new WaitForThreadPool(work);
   yield inPool;
   if (inPool.error !== undefined) throw inPool.error;
   return inPool.result as Buffer;

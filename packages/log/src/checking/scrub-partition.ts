@@ -7,7 +7,7 @@
  */
 import { FileSystemError } from "@samsa/env";
 import { recordBatch } from "@samsa/protocol/records";
-import { batchProblem, declaredBaseOffset } from "../batches/batch-check.ts";
+import { batchValidationError, declaredBaseOffset } from "../batches/batch-check.ts";
 import { lastOffsetOf } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
 import { isClosedFileError } from "../files/storage-error.ts";
@@ -38,7 +38,7 @@ export interface DamagedBatch {
   readonly isBelowRecoveryPoint: boolean;
 }
 
-export interface ScrubTools {
+export interface ScrubContext {
   /** Waits until the throttle allows reading this many bytes. */
   readonly wait: (bytes: number) => Promise<void>;
   readonly isStopped: () => boolean;
@@ -47,7 +47,7 @@ export interface ScrubTools {
 }
 
 /** Does not reject on disk errors; they take the log directory offline, as for any other read. */
-export async function scrubPartition(state: PartitionState, tools: ScrubTools): Promise<void> {
+export async function scrubPartition(state: PartitionState, tools: ScrubContext): Promise<void> {
   let segment: Segment | undefined = state.segments.first;
   for (let attempt = 1; segment !== undefined; ) {
     const { baseOffset }: Segment = segment;
@@ -64,14 +64,14 @@ export async function scrubPartition(state: PartitionState, tools: ScrubTools): 
   }
 }
 
-function isOver(state: PartitionState, tools: ScrubTools): boolean {
+function isOver(state: PartitionState, tools: ScrubContext): boolean {
   return tools.isStopped() || state.isClosed || state.failure !== undefined;
 }
 
 class SegmentScrub {
   readonly #state: PartitionState;
   readonly #segment: Segment;
-  readonly #tools: ScrubTools;
+  readonly #tools: ScrubContext;
   readonly #truncations: number;
   /** The size of the segment when the check started. */
   readonly #end: number;
@@ -83,7 +83,7 @@ class SegmentScrub {
    */
   #damaged: DamagedBatch[] = [];
 
-  constructor(state: PartitionState, segment: Segment, tools: ScrubTools) {
+  constructor(state: PartitionState, segment: Segment, tools: ScrubContext) {
     this.#state = state;
     this.#segment = segment;
     this.#tools = tools;
@@ -143,7 +143,7 @@ class SegmentScrub {
   #visit(b: Buffer, at: number, position: number): void {
     this.#batches++;
     const expected = { segmentBaseOffset: this.#segment.baseOffset, nextOffset: this.#nextOffset };
-    const problem = batchProblem(b, at, expected);
+    const problem = batchValidationError(b, at, expected);
     if (problem === undefined) {
       this.#nextOffset = lastOffsetOf(b, at) + 1;
       return;

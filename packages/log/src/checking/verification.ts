@@ -13,7 +13,7 @@ export interface Finding {
   readonly what: string;
 }
 
-export interface VerifyTools {
+export interface VerifyContext {
   readonly world: World;
   readonly pool: BufferPool;
 }

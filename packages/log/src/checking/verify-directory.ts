@@ -24,8 +24,8 @@ import {
   transactionIndexSuffix,
 } from "../files/file-names.ts";
 import { LogDirectoryError, readMetaProperties } from "../files/meta-properties.ts";
-import { Verification, type VerifyTools } from "./verification.ts";
-import { type PartitionToVerify, verifyPartition, verifySmallFile } from "./verify-partition.ts";
+import { Verification, type VerifyContext } from "./verification.ts";
+import { type PartitionToVerify, verifyMetadataFile, verifyPartition } from "./verify-partition.ts";
 
 const offsetCheckpoints = [
   recoveryPointCheckpointName,
@@ -44,7 +44,7 @@ export interface PathVerificationResult {
  * Returns undefined if `path`, which must be absolute, contains nothing that can be checked. Rejects with
  * `FileSystemError`.
  */
-export async function verifyPath(tools: VerifyTools, path: string): Promise<PathVerificationResult | undefined> {
+export async function verifyPath(tools: VerifyContext, path: string): Promise<PathVerificationResult | undefined> {
   const { files } = tools.world;
   const status = await files.status(path);
   if (status === undefined) return undefined;
@@ -68,7 +68,7 @@ class DirectoryFacts {
     this.isStopped = isStopped;
   }
 
-  static async read(tools: VerifyTools, path: string, found: Verification): Promise<DirectoryFacts> {
+  static async read(tools: VerifyContext, path: string, found: Verification): Promise<DirectoryFacts> {
     const { files } = tools.world;
     const facts = new DirectoryFacts(path, (await files.status(`${path}/${cleanShutdownName}`)) !== undefined);
     for (const name of offsetCheckpoints) {
@@ -106,7 +106,7 @@ class DirectoryFacts {
 }
 
 async function verifyLogDirectory(
-  tools: VerifyTools,
+  tools: VerifyContext,
   path: string,
   names: readonly string[],
 ): Promise<PathVerificationResult> {
@@ -120,7 +120,7 @@ async function verifyLogDirectory(
     });
   }
   if (names.includes(bootstrapCheckpointName))
-    await verifySmallFile(tools, `${path}/${bootstrapCheckpointName}`, found);
+    await verifyMetadataFile(tools, `${path}/${bootstrapCheckpointName}`, found);
   for (const name of names) {
     const { kind } = parsePartitionDirectory(name);
     // A directory marked as deleted is about to be removed.
@@ -131,7 +131,7 @@ async function verifyLogDirectory(
   return { found, isStopped: facts.isStopped };
 }
 
-async function verifyOnePartition(tools: VerifyTools, path: string): Promise<PathVerificationResult> {
+async function verifyOnePartition(tools: VerifyContext, path: string): Promise<PathVerificationResult> {
   const { parent, name } = split(path);
   // Problems in the log directory's checkpoints are not reported for a single partition.
   const facts = await DirectoryFacts.read(tools, parent, new Verification());
@@ -139,7 +139,7 @@ async function verifyOnePartition(tools: VerifyTools, path: string): Promise<Pat
 }
 
 /** Checks the segment of the file together with its indexes, whichever of them `path` is. */
-async function verifyFile(tools: VerifyTools, path: string): Promise<PathVerificationResult | undefined> {
+async function verifyFile(tools: VerifyContext, path: string): Promise<PathVerificationResult | undefined> {
   const { parent, name } = split(path);
   const suffixes = [logSuffix, offsetIndexSuffix, timeIndexSuffix, transactionIndexSuffix];
   const baseOffset = suffixes.map((suffix) => offsetOfFileName(name, suffix)).find((offset) => offset !== undefined);
@@ -151,7 +151,7 @@ async function verifyFile(tools: VerifyTools, path: string): Promise<PathVerific
     return { found: await verifyPartition(tools, { ...partition, onlyBaseOffsets: new Set([baseOffset]) }), isStopped };
   }
   const found = new Verification();
-  return (await verifySmallFile(tools, path, found)) ? { found, isStopped } : undefined;
+  return (await verifyMetadataFile(tools, path, found)) ? { found, isStopped } : undefined;
 }
 
 function split(path: string): { readonly parent: string; readonly name: string } {

@@ -16,7 +16,7 @@ import { transactionIndexEntryBytes } from "../segments/transaction-index.ts";
 /** `position` is that of the entry in the index file. */
 export type ReportProblem = (position: number, offset: number, what: string) => void;
 
-export interface SeenBatch {
+export interface ScannedBatch {
   readonly position: number;
   readonly baseOffset: number;
   readonly lastOffset: number;
@@ -52,7 +52,7 @@ export class OffsetIndexCheck {
   }
 
   /** If `isValid` is false, only the batch's position is reliable. */
-  visit(batch: SeenBatch, isValid: boolean): void {
+  visit(batch: ScannedBatch, isValid: boolean): void {
     while (this.#index < this.count && this.#position < batch.position) {
       this.#wrong(`the entry points to position ${this.#position}, where no batch starts`);
       this.#index++;
@@ -114,7 +114,7 @@ export class TimeIndexCheck {
     this.count = countEntries(content, timeIndexEntryBytes, report);
   }
 
-  visit({ lastOffset, maxTimestamp }: SeenBatch, isValid: boolean): void {
+  visit({ lastOffset, maxTimestamp }: ScannedBatch, isValid: boolean): void {
     if (!isValid) this.#isBlind = true;
     if (this.#isBlind) return;
     if (maxTimestamp > this.#maxTimestamp) this.#maxTimestamp = maxTimestamp;
@@ -169,7 +169,7 @@ export class TransactionIndexCheck {
   }
 
   /** Returns whether the index contains a transaction that this batch aborted. */
-  visit({ baseOffset, lastOffset }: SeenBatch, b: Buffer, at: number): boolean {
+  visit({ baseOffset, lastOffset }: ScannedBatch, b: Buffer, at: number): boolean {
     let isAbort = false;
     for (; this.#index < this.count && this.#lastOffset(this.#index) <= lastOffset; this.#index++) {
       const entryAt = this.#index * transactionIndexEntryBytes;

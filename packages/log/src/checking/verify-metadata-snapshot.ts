@@ -3,20 +3,20 @@
  */
 import { ProtocolError } from "@samsa/protocol";
 import { decodeControlRecord, forEachRecord, recordBatch } from "@samsa/protocol/records";
-import { batchProblem } from "../batches/batch-check.ts";
+import { batchValidationError } from "../batches/batch-check.ts";
 import { inflatedBytesMax } from "../batches/batch-inflation.ts";
 import { scanFile } from "../batches/batch-scanner.ts";
-import type { Verification, VerifyTools } from "./verification.ts";
+import type { Verification, VerifyContext } from "./verification.ts";
 
 /** Rejects with `FileSystemError`. */
-export async function verifyMetadataSnapshot(tools: VerifyTools, path: string, found: Verification): Promise<void> {
+export async function verifyMetadataSnapshot(tools: VerifyContext, path: string, found: Verification): Promise<void> {
   const file = await tools.world.files.open(path, "read");
   let nextOffset = 0;
   let isFinished = false;
   try {
     const size = await file.size();
     const scanned = await scanFile(tools.pool, file, { from: 0, to: size }, (b, at) => {
-      const problem = batchProblem(b, at, { segmentBaseOffset: 0, nextOffset });
+      const problem = batchValidationError(b, at, { segmentBaseOffset: 0, nextOffset });
       if (problem !== undefined) return problem;
       if (isFinished) return "the snapshot continues after its footer";
       nextOffset = recordBatch.lastOffset(b, at) + 1;

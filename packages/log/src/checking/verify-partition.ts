@@ -21,7 +21,7 @@ import {
 } from "../files/file-names.ts";
 import { parsePartitionMetadata } from "../files/partition-metadata.ts";
 import { decodeProducerSnapshot } from "../producers/producer-snapshot.ts";
-import { type Finding, Verification, type VerifyTools } from "./verification.ts";
+import { type Finding, Verification, type VerifyContext } from "./verification.ts";
 import { verifyMetadataSnapshot } from "./verify-metadata-snapshot.ts";
 import { type SegmentVerificationResult, verifySegment } from "./verify-segment.ts";
 
@@ -40,7 +40,7 @@ export interface PartitionToVerify {
 }
 
 /** Rejects with `FileSystemError` if the directory cannot be read. */
-export async function verifyPartition(tools: VerifyTools, partition: PartitionToVerify): Promise<Verification> {
+export async function verifyPartition(tools: VerifyContext, partition: PartitionToVerify): Promise<Verification> {
   const first = await new PartitionCheck(tools, partition).run();
   if (partition.isStopped || first.problems.length === 0) return first;
   const second = await new PartitionCheck(tools, partition).run();
@@ -55,11 +55,11 @@ function textOf({ file, position, offset, what }: Finding): string {
 }
 
 class PartitionCheck {
-  readonly #tools: VerifyTools;
+  readonly #tools: VerifyContext;
   readonly #partition: PartitionToVerify;
   readonly #found = new Verification();
 
-  constructor(tools: VerifyTools, partition: PartitionToVerify) {
+  constructor(tools: VerifyContext, partition: PartitionToVerify) {
     this.#tools = tools;
     this.#partition = partition;
   }
@@ -143,7 +143,7 @@ class PartitionCheck {
 
   async #checkSmallFile(name: string): Promise<void> {
     const path = `${this.#partition.directory}/${name}`;
-    await this.#unlessDeleted(() => verifySmallFile(this.#tools, path, this.#found));
+    await this.#unlessDeleted(() => verifyMetadataFile(this.#tools, path, this.#found));
   }
 }
 
@@ -158,7 +158,7 @@ function offsetsOf(names: readonly string[], suffix: string): number[] {
  * Checks producer snapshots, metadata snapshots, leader epochs, `partition.metadata` and `quorum-state`. Returns false
  * for any other file. Rejects with `FileSystemError`.
  */
-export async function verifySmallFile(tools: VerifyTools, path: string, found: Verification): Promise<boolean> {
+export async function verifyMetadataFile(tools: VerifyContext, path: string, found: Verification): Promise<boolean> {
   const { files } = tools.world;
   const name = path.slice(path.lastIndexOf("/") + 1);
   if (/^(\d{20}-\d{10}|bootstrap)\.checkpoint$/.test(name)) {

@@ -9,7 +9,12 @@
 import type { File, FileSystem } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { decodeControlRecord, forEachRecord, recordBatch } from "@samsa/protocol/records";
-import { crcProblem, declaredBaseOffset, hasOffsetGaps, offsetsProblem } from "../batches/batch-check.ts";
+import {
+  crcValidationError,
+  declaredBaseOffset,
+  hasOffsetGaps,
+  offsetValidationError,
+} from "../batches/batch-check.ts";
 import { lastOffsetOf, maxTimestampOf } from "../batches/batch-header.ts";
 import { inflatedBytesMax } from "../batches/batch-inflation.ts";
 import { scanFile } from "../batches/batch-scanner.ts";
@@ -20,11 +25,11 @@ import {
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
-import type { Verification, VerifyTools } from "./verification.ts";
+import type { Verification, VerifyContext } from "./verification.ts";
 import {
   OffsetIndexCheck,
   type ReportProblem,
-  type SeenBatch,
+  type ScannedBatch,
   TimeIndexCheck,
   TransactionIndexCheck,
 } from "./verify-indexes.ts";
@@ -58,7 +63,7 @@ export interface SegmentVerificationResult {
 }
 
 export function verifySegment(
-  tools: VerifyTools,
+  tools: VerifyContext,
   segment: SegmentToVerify,
   found: Verification,
 ): Promise<SegmentVerificationResult> {
@@ -66,7 +71,7 @@ export function verifySegment(
 }
 
 class SegmentCheck {
-  readonly #tools: VerifyTools;
+  readonly #tools: VerifyContext;
   readonly #segment: SegmentToVerify;
   readonly #found: Verification;
   readonly #logPath: string;
@@ -76,7 +81,7 @@ class SegmentCheck {
   #nextOffset: number;
   #isCleaned = false;
 
-  constructor(tools: VerifyTools, segment: SegmentToVerify, found: Verification) {
+  constructor(tools: VerifyContext, segment: SegmentToVerify, found: Verification) {
     this.#tools = tools;
     this.#segment = segment;
     this.#found = found;
@@ -180,7 +185,7 @@ class SegmentCheck {
       this.#found.problem({ file: this.#logPath, position, offset: declaredBaseOffset(b, at), what });
     };
     try {
-      const problem = crcProblem(b, at);
+      const problem = crcValidationError(b, at);
       if (problem !== undefined) {
         wrong(problem);
         this.#offsetIndex?.visit({ position, baseOffset: -1, lastOffset: -1, maxTimestamp: -1 }, false);
@@ -197,7 +202,7 @@ class SegmentCheck {
   /** Checks a batch whose CRC is valid. Throws ProtocolError if its content is invalid nevertheless. */
   #visitValid(b: Buffer, at: number, position: number, wrong: (what: string) => void): void {
     const { baseOffset: segmentBaseOffset, nextBaseOffset } = this.#segment;
-    const problem = offsetsProblem(b, at, { segmentBaseOffset, nextOffset: this.#nextOffset });
+    const problem = offsetValidationError(b, at, { segmentBaseOffset, nextOffset: this.#nextOffset });
     if (problem !== undefined) wrong(problem);
     const lastOffset = lastOffsetOf(b, at);
     if (nextBaseOffset !== undefined && lastOffset >= nextBaseOffset)
@@ -235,7 +240,7 @@ class SegmentCheck {
    * An abort marker that ends a transaction with records must be in the index, because consumers skip only what the
    * index contains.
    */
-  #followTransactions(batch: SeenBatch, b: Buffer, at: number, wrong: (what: string) => void): void {
+  #followTransactions(batch: ScannedBatch, b: Buffer, at: number, wrong: (what: string) => void): void {
     const isIndexed = this.#transactionIndex?.visit(batch, b, at) ?? false;
     const producerId = recordBatch.producerId(b, at);
     if (!recordBatch.isTransactional(b, at) || producerId < 0) return;

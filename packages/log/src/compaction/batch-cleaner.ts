@@ -12,8 +12,8 @@
 import { compression, emptyBatchOf, type RecordView, RetainedRecords, recordBatch } from "@samsa/protocol/records";
 import {
   compressedInSteps,
-  type LongBatchMemory,
-  type PausingWork,
+  type IncrementalWork,
+  type LargeBatchMemory,
   tryVisitRecordsSync,
   visitInSteps,
 } from "../batches/long-batch.ts";
@@ -41,7 +41,7 @@ export interface BatchCleanerOptions {
 }
 
 /** The result for a batch that would block the event loop. */
-export const wouldBlock = Symbol("takes long");
+export const batchTooLargeForSyncCleaning = Symbol("takes long");
 const anew = Symbol("written anew");
 
 export class BatchCleaner {
@@ -66,19 +66,19 @@ export class BatchCleaner {
 
   /**
    * Returns what remains of the batch at `at`: undefined if nothing does, a view of `b` if it is unchanged. The result
-   * is valid until the next call. After `wouldBlock`, the next call must be `cleanInSteps` for the same batch. Throws
+   * is valid until the next call. After `batchTooLargeForSyncCleaning`, the next call must be `cleanInSteps` for the same batch. Throws
    * ProtocolError.
    */
-  clean(b: Buffer, at: number): Buffer | undefined | typeof wouldBlock {
+  clean(b: Buffer, at: number): Buffer | undefined | typeof batchTooLargeForSyncCleaning {
     if (!this.#begin(b, at)) return undefined;
     this.#retained.begin();
-    if (!tryVisitRecordsSync(b, at, this.#inspect)) return wouldBlock;
+    if (!tryVisitRecordsSync(b, at, this.#inspect)) return batchTooLargeForSyncCleaning;
     const kept = this.#kept(b, at);
     return kept === anew ? this.#retained.rebuild(b, at, this.#horizonMs) : kept;
   }
 
   /** Returns what remains of the batch that was last passed to `clean`. */
-  *cleanInSteps(batch: Buffer, memory: LongBatchMemory): PausingWork<Buffer | undefined> {
+  *cleanInSteps(batch: Buffer, memory: LargeBatchMemory): IncrementalWork<Buffer | undefined> {
     const retained = this.#retained;
     // Twice the memory, because the batch may be rewritten.
     yield* visitInSteps(batch, yield* memory.records(batch, 2), this.#inspect);

@@ -13,15 +13,15 @@
 
 import { type RecordView, recordBatch } from "@samsa/protocol/records";
 import { relativeOffsetMax } from "../batches/batch-check.ts";
-import { type FeedOptions, feedBatches } from "../batches/batch-feed.ts";
+import { type VisitBatchesOptions, visitBatchesThrottled } from "../batches/batch-feed.ts";
+import { processLargeBatch } from "../batches/incremental-work-runner.ts";
 import {
   batchAt,
-  type LongBatchMemory,
-  type PausingWork,
+  type IncrementalWork,
+  type LargeBatchMemory,
   tryVisitRecordsSync,
   visitInSteps,
 } from "../batches/long-batch.ts";
-import { workOnLongBatch } from "../batches/pausing-work-runner.ts";
 import type { Throttle } from "../long-work/throttle.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
 import type { PartitionState } from "../partition-state.ts";
@@ -30,13 +30,13 @@ import type { SegmentRemoval } from "../retention/segment-removal.ts";
 import { offsetIndexEntryBytes } from "../segments/offset-index.ts";
 import type { Segment } from "../segments/segment.ts";
 import { timeIndexEntryBytes } from "../segments/time-index.ts";
-import { BatchCleaner, type LastProducerBatch, wouldBlock } from "./batch-cleaner.ts";
+import { BatchCleaner, batchTooLargeForSyncCleaning, type LastProducerBatch } from "./batch-cleaner.ts";
 import { type CleanableRange, segmentsBetween } from "./cleanable-range.ts";
 import { CleanedSegment, cleanedBufferBytes } from "./cleaned-segment.ts";
 import { CleanedTransactions } from "./cleaned-transactions.ts";
 import { OffsetMap } from "./offset-map.ts";
 
-export interface CompactionTools {
+export interface CompactionContext {
   readonly throttle: Throttle;
   /** `log.cleaner.dedupe.buffer.size` */
   readonly offsetMapBytesMax: number;
@@ -49,21 +49,21 @@ export class CompactionAborted extends Error {
   override readonly name = "CompactionAborted";
 }
 
-export interface CompactionParts {
+export interface CompactionInput {
   readonly state: PartitionState;
   readonly removal: SegmentRemoval;
   readonly range: CleanableRange;
-  readonly tools: CompactionTools;
+  readonly tools: CompactionContext;
   /** Runs a change of the segments when no other one is in progress. */
   readonly exclusively: (change: () => Promise<void>) => Promise<void>;
 }
 
 export class Compaction {
-  readonly #parts: CompactionParts;
-  readonly #feed: FeedOptions;
+  readonly #parts: CompactionInput;
+  readonly #feed: VisitBatchesOptions;
   #isAborted = false;
 
-  constructor(parts: CompactionParts) {
+  constructor(parts: CompactionInput) {
     this.#parts = parts;
     const { pool, world } = parts.state.context;
     this.#feed = {
@@ -137,10 +137,10 @@ export class Compaction {
     for (const [index, segment] of dirty.entries()) {
       const position = segment.offsetIndex.lookup(from);
       const filling = new Filling(map, from);
-      await feedBatches(segment.log, { from: position, to: segment.sizeInBytes }, this.#feed, (b, at) => {
+      await visitBatchesThrottled(segment.log, { from: position, to: segment.sizeInBytes }, this.#feed, (b, at) => {
         if (transactions.canDiscard(b, at) || recordBatch.isControl(b, at)) return filling.pass(b, at);
         return (
-          filling.add(b, at) ?? workOnLongBatch(state.context, (memory) => filling.addInSteps(batchAt(b, at), memory))
+          filling.add(b, at) ?? processLargeBatch(state.context, (memory) => filling.addInSteps(batchAt(b, at), memory))
         );
       });
       if (filling.isFull) return;
@@ -162,10 +162,10 @@ export class Compaction {
       cleaned.append(kept);
       return cleaned.isBufferFull ? cleaned.write(tools.throttle).then(() => true) : true;
     };
-    await feedBatches(segment.log, { from: 0, to: segment.sizeInBytes }, this.#feed, (b, at) => {
+    await visitBatchesThrottled(segment.log, { from: 0, to: segment.sizeInBytes }, this.#feed, (b, at) => {
       const kept = cleaner.clean(b, at);
-      if (kept !== wouldBlock) return keep(kept);
-      return workOnLongBatch(state.context, (memory) => cleaner.cleanInSteps(batchAt(b, at), memory)).then(keep);
+      if (kept !== batchTooLargeForSyncCleaning) return keep(kept);
+      return processLargeBatch(state.context, (memory) => cleaner.cleanInSteps(batchAt(b, at), memory)).then(keep);
     });
   }
 
@@ -209,7 +209,7 @@ class Filling {
     return tryVisitRecordsSync(b, at, this.#visit) ? this.pass(b, at) : undefined;
   }
 
-  *addInSteps(batch: Buffer, memory: LongBatchMemory): PausingWork<boolean> {
+  *addInSteps(batch: Buffer, memory: LargeBatchMemory): IncrementalWork<boolean> {
     const records = yield* memory.records(batch);
     yield* visitInSteps(batch, records, this.#visit, () => this.isFull);
     return this.pass(batch, 0);

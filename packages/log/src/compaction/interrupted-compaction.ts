@@ -19,7 +19,7 @@ import {
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
-import { listQuickly } from "../files/quick-files.ts";
+import { listWithLatencyGuard } from "../files/quick-files.ts";
 import type { StorageContext } from "../storage-context.ts";
 
 const segmentSuffixes = [logSuffix, offsetIndexSuffix, timeIndexSuffix, transactionIndexSuffix];
@@ -27,7 +27,7 @@ const segmentSuffixes = [logSuffix, offsetIndexSuffix, timeIndexSuffix, transact
 /** Returns the names of the partition's remaining files. Rejects with `FileSystemError`. */
 export async function finishCompactions(context: StorageContext, directory: string): Promise<Set<string>> {
   const { files } = context.world;
-  const names = new Set(await listQuickly(context, directory));
+  const names = new Set(await listWithLatencyGuard(context, directory));
   if (![...names].some(isUnfinished)) return names;
   const remove = async (name: string): Promise<void> => {
     await files.remove(`${directory}/${name}`);

@@ -13,7 +13,7 @@ import { TimeSlice } from "../long-work/time-slice.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
 import { type CleanableRange, dirtyRatio } from "./cleanable-range.ts";
-import type { CompactionTools } from "./compaction.ts";
+import type { CompactionContext } from "./compaction.ts";
 
 export interface CleanerConfig {
   /** `log.cleaner.enable` */
@@ -155,7 +155,7 @@ export class LogCleaner {
     // The partition may have changed or been deleted since it was selected.
     const range = this.#rangeOf(log, clock.nowMs());
     if (range === undefined || !needsCleaning(log, range)) return false;
-    const tools: CompactionTools = {
+    const tools: CompactionContext = {
       throttle: this.#throttle,
       offsetMapBytesMax: this.#config.dedupeBufferBytes,
       offsetMapLoadFactor: this.#config.loadFactor,

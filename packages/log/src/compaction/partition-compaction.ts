@@ -9,7 +9,7 @@ import type { PartitionState } from "../partition-state.ts";
 import type { SegmentRemoval } from "../retention/segment-removal.ts";
 import type { SegmentChanges } from "../segments/segment-changes.ts";
 import { type CleanableRange, cleanableRange } from "./cleanable-range.ts";
-import { Compaction, CompactionAborted, type CompactionTools } from "./compaction.ts";
+import { Compaction, CompactionAborted, type CompactionContext } from "./compaction.ts";
 
 export class PartitionCompaction {
   readonly #state: PartitionState;
@@ -42,7 +42,7 @@ export class PartitionCompaction {
    * cleaning may be running. Resolves to false if it was aborted, because the log was truncated or closed, or segments
    * were deleted. Rejects with `FileSystemError`, or with `ProtocolError` if the log is unreadable.
    */
-  async run(range: CleanableRange, tools: CompactionTools): Promise<boolean> {
+  async run(range: CleanableRange, tools: CompactionContext): Promise<boolean> {
     assert(this.#inProgress === undefined, "a compaction of this partition is already running");
     const state = this.#state;
     if (this.#state.isClosed || this.#holds > 0) return false;

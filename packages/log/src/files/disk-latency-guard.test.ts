@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { Clock } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { DiskLatencyGuard, type DiskLatencyLimits, loadingLimits } from "./disk-latency-guard.ts";
+import { DiskLatencyGuard, type DiskLatencyLimits, startupDiskLatencyLimits } from "./disk-latency-guard.ts";
 
 function paced(limits?: DiskLatencyLimits) {
   let nowMs = 0;
@@ -60,7 +60,7 @@ test("a larger file call may take longer, and one over the size limit is not mad
 });
 
 test("during log loading, the limit for synchronous file calls is stricter and they resume sooner", () => {
-  const loading = paced(loadingLimits);
+  const loading = paced(startupDiskLatencyLimits);
   for (let count = 0; count < 100; count++) loading.call(0.1);
   assert.ok(loading.pace.isQuick(0));
   loading.call(6);

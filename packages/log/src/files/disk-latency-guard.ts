@@ -30,7 +30,7 @@ export interface DiskLatencyLimits {
 
 const servingLimits: DiskLatencyLimits = { quickCallMs: 2, debtMsMax: 25, slowForMs: 1000 };
 /** A start makes so many calls that several threads are faster even on a disk with a latency of 0.1 ms. */
-export const loadingLimits: DiskLatencyLimits = { quickCallMs: 0.1, debtMsMax: 5, slowForMs: 100 };
+export const startupDiskLatencyLimits: DiskLatencyLimits = { quickCallMs: 0.1, debtMsMax: 5, slowForMs: 100 };
 
 export class DiskLatencyGuard {
   readonly #clock: Clock;

@@ -27,7 +27,7 @@ export const metaPropertiesName = "meta.properties";
 export const lockName = ".lock";
 export const cleanShutdownName = ".kafka_cleanshutdown";
 /** Only Samsa has this file. */
-export const runningMarkName = ".samsa_running";
+export const runningMarkerFileName = ".samsa_running";
 /** Created in a log directory when tiered storage is enabled, and never removed. */
 export const remoteIndexCacheName = "remote-log-index-cache";
 /** The metadata log is in a log directory like any partition, but belongs to raft. */

@@ -5,7 +5,7 @@
 
 import type { StorageContext } from "../storage-context.ts";
 import { partitionMetadataName } from "./file-names.ts";
-import { replaceQuickly } from "./quick-files.ts";
+import { replaceWithLatencyGuard } from "./quick-files.ts";
 
 /** Makes the file durable, and all other names in the directory with it. */
 export function writeTopicId(
@@ -13,7 +13,7 @@ export function writeTopicId(
   directory: string,
   topicId: string,
 ): Promise<void> {
-  return replaceQuickly(context, `${directory}/${partitionMetadataName}`, `version: 0\ntopic_id: ${topicId}`);
+  return replaceWithLatencyGuard(context, `${directory}/${partitionMetadataName}`, `version: 0\ntopic_id: ${topicId}`);
 }
 
 /** Returns undefined if the text is invalid. */

@@ -9,12 +9,12 @@ import type { StorageContext } from "../storage-context.ts";
 type Context = Pick<StorageContext, "world" | "pace">;
 
 /** Throws or rejects with `FileSystemError`, as do all functions here. */
-export function listQuickly({ world: { files }, pace }: Context, path: string): string[] | Promise<string[]> {
+export function listWithLatencyGuard({ world: { files }, pace }: Context, path: string): string[] | Promise<string[]> {
   return pace.isQuick(0) ? pace.timed(0, () => files.listNow(path)) : files.list(path);
 }
 
 /** Returns undefined if the path does not exist. */
-export function statusQuickly(
+export function statWithLatencyGuard(
   { world: { files }, pace }: Context,
   path: string,
 ): FileStatus | undefined | Promise<FileStatus | undefined> {
@@ -22,12 +22,12 @@ export function statusQuickly(
 }
 
 /** Reads a small file. */
-export function readWholeQuickly({ world: { files }, pace }: Context, path: string): Buffer | Promise<Buffer> {
+export function readWithLatencyGuard({ world: { files }, pace }: Context, path: string): Buffer | Promise<Buffer> {
   return pace.isQuick(0) ? pace.timed(0, () => files.readWholeNow(path)) : files.readWhole(path);
 }
 
 /** Like the file system's `replace`. */
-export function replaceQuickly(
+export function replaceWithLatencyGuard(
   { world: { files }, pace }: Context,
   path: string,
   content: string,

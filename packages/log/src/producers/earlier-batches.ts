@@ -20,7 +20,7 @@ const bytesMax = 131_072;
 const offsetsBack = 4096;
 
 /** `endOffset` must be that of the snapshot that contains the entries. Rejects with `FileSystemError`. */
-export async function restoreEarlierBatches(
+export async function restoreProducerBatchHistory(
   { context, segments }: { readonly context: StorageContext; readonly segments: Segments },
   entries: readonly ProducerEntry[],
   endOffset: number,

@@ -10,15 +10,15 @@ import { recordBatch } from "@samsa/protocol/records";
 import { hasProducerId, lastOffsetOf } from "../batches/batch-header.ts";
 import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
-import { readWholeQuickly } from "../files/quick-files.ts";
+import { readWithLatencyGuard } from "../files/quick-files.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { Segments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
-import { restoreEarlierBatches } from "./earlier-batches.ts";
+import { restoreProducerBatchHistory } from "./earlier-batches.ts";
 import { decodeProducerSnapshot } from "./producer-snapshot.ts";
 import { isExpired, type ProducerState, producerChangeOf } from "./producer-state.ts";
 
-export interface ProducerLoad {
+export interface ProducerStateLoadInput {
   readonly context: StorageContext;
   readonly options: { readonly directory: string; readonly config: LogConfig; readonly isClean: boolean };
   readonly segments: Segments;
@@ -27,7 +27,11 @@ export interface ProducerLoad {
 }
 
 /** Rejects with `FileSystemError`. */
-export async function loadProducerState(load: ProducerLoad, logStartOffset: number, endOffset: number): Promise<void> {
+export async function loadProducerState(
+  load: ProducerStateLoadInput,
+  logStartOffset: number,
+  endOffset: number,
+): Promise<void> {
   const { snapshots, producers } = load;
   const newest = Math.max(...[...snapshots].filter((offset) => offset <= endOffset));
   for (const offset of snapshots) {
@@ -47,7 +51,7 @@ export async function loadProducerState(load: ProducerLoad, logStartOffset: numb
   producers.endOffset = endOffset;
 }
 
-async function removeSnapshot({ context, options, snapshots }: ProducerLoad, offset: number): Promise<void> {
+async function removeSnapshot({ context, options, snapshots }: ProducerStateLoadInput, offset: number): Promise<void> {
   snapshots.delete(offset);
   await context.world.files.remove(snapshotPath(options.directory, offset));
 }
@@ -57,15 +61,15 @@ function snapshotPath(directory: string, offset: number): string {
 }
 
 /** Loads the newest valid snapshot and returns its offset. */
-async function newestSnapshot(load: ProducerLoad): Promise<number | undefined> {
+async function newestSnapshot(load: ProducerStateLoadInput): Promise<number | undefined> {
   const { context, options, snapshots, producers } = load;
   const nowMs = context.world.clock.nowMs();
   for (const offset of [...snapshots].sort((left, right) => right - left)) {
     const path = snapshotPath(options.directory, offset);
-    const entries = decodeProducerSnapshot(await readWholeQuickly(context, path));
+    const entries = decodeProducerSnapshot(await readWithLatencyGuard(context, path));
     if (entries !== undefined) {
       const alive = entries.filter((entry) => !isExpired(entry, nowMs, context.producerIdExpirationMs));
-      await restoreEarlierBatches(load, alive, offset);
+      await restoreProducerBatchHistory(load, alive, offset);
       producers.load(alive, offset);
       return offset;
     }
@@ -75,7 +79,11 @@ async function newestSnapshot(load: ProducerLoad): Promise<number | undefined> {
   return undefined;
 }
 
-async function replay({ context, segments, producers }: ProducerLoad, from: number, endOffset: number): Promise<void> {
+async function replay(
+  { context, segments, producers }: ProducerStateLoadInput,
+  from: number,
+  endOffset: number,
+): Promise<void> {
   for (let index = Math.max(0, segments.floorIndex(from)); index < segments.all.length; index++) {
     const segment = segments.at(index);
     if (segment === undefined || segment.baseOffset >= endOffset) return;

@@ -17,14 +17,14 @@ export interface FoundBatch {
 }
 
 /** Returns true for the batch at which the search ends. May throw ProtocolError. */
-export type HeaderTest = (position: number, sizeInBytes: number, lastOffset: number) => boolean;
+export type BatchHeaderPredicate = (position: number, sizeInBytes: number, lastOffset: number) => boolean;
 
 /** Returns the first batch in the block that passes the test; else the position to continue at, or an error. */
-export function searchBlock(
+export function findBatchInBlock(
   segment: Segment,
   block: Buffer,
   position: number,
-  test: HeaderTest,
+  test: BatchHeaderPredicate,
 ): FoundBatch | number | ProtocolError {
   let at = 0;
   try {
@@ -56,7 +56,7 @@ function plausibleSize(b: Buffer, at: number, position: number, segment: Segment
 }
 
 /** The end of the batches from a first one on that end below an offset, and at or before a position. */
-export class RangeEnd {
+export class BatchRangeEndFinder {
   /** The position and the offset after the last such batch that `test` has seen. */
   position: number;
   nextOffset: number;
@@ -72,7 +72,7 @@ export class RangeEnd {
   }
 
   /** The search may start at any later batch that is within the limits. */
-  readonly test: HeaderTest = (position, sizeInBytes, lastOffset) => {
+  readonly test: BatchHeaderPredicate = (position, sizeInBytes, lastOffset) => {
     if (lastOffset < this.nextOffset)
       throw new ProtocolError("batch", `invalid offset ${lastOffset} at position ${position}`);
     if (lastOffset >= this.#upTo || position + sizeInBytes > this.#positionMax) return true;

@@ -13,10 +13,16 @@ import { lastOffsetOf } from "../batches/batch-header.ts";
 import type { CachedFile } from "../files/file-cache.ts";
 import { asFileSystemError, isClosedFileError } from "../files/storage-error.ts";
 import { emptyRead, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
-import type { PartitionState, ReadHint } from "../partition-state.ts";
+import type { LastReadPosition, PartitionState } from "../partition-state.ts";
 import type { OffsetIndex } from "../segments/offset-index.ts";
 import type { Segment } from "../segments/segment.ts";
-import { type FoundBatch, type HeaderTest, headerBytesMin, RangeEnd, searchBlock } from "./header-search.ts";
+import {
+  type BatchHeaderPredicate,
+  BatchRangeEndFinder,
+  type FoundBatch,
+  findBatchInBlock,
+  headerBytesMin,
+} from "./header-search.ts";
 
 /** The most bytes per read, unless the first batch alone is larger. */
 const readBytesMax = 4 * 1024 * 1024;
@@ -37,19 +43,19 @@ export class SegmentReader {
   readonly #state: PartitionState;
   /** For reads that are not urgent: always on the thread pool, and with a hint of their own. */
   readonly #isBackground: boolean;
-  #backgroundHint: (ReadHint & { readonly truncations: number }) | undefined;
+  #backgroundHint: (LastReadPosition & { readonly truncations: number }) | undefined;
 
   constructor(state: PartitionState, options: { readonly isBackground?: boolean } = {}) {
     this.#state = state;
     this.#isBackground = options.isBackground === true;
   }
 
-  get #hint(): ReadHint | undefined {
+  get #hint(): LastReadPosition | undefined {
     if (!this.#isBackground) return this.#state.readHint;
     return this.#backgroundHint?.truncations === this.#state.truncations ? this.#backgroundHint : undefined;
   }
 
-  #noteHint(hint: ReadHint): void {
+  #noteHint(hint: LastReadPosition): void {
     if (this.#isBackground) this.#backgroundHint = { ...hint, truncations: this.#state.truncations };
     else this.#state.readHint = hint;
   }
@@ -122,7 +128,7 @@ export class SegmentReader {
   /** Finds the first batch of the segment that ends at or above the requested offset. */
   #find(segment: Segment, request: ReadRequest, done: Found): void {
     const { offset } = request;
-    const test: HeaderTest = (_position, _sizeInBytes, lastOffset) => lastOffset >= offset;
+    const test: BatchHeaderPredicate = (_position, _sizeInBytes, lastOffset) => lastOffset >= offset;
     const hint = this.#hint;
     if (hint !== undefined && hint.segment === segment && hint.offset === offset)
       this.#search(segment, hint.position, test, request, done);
@@ -132,7 +138,7 @@ export class SegmentReader {
   #searchFromIndex(
     segment: Segment,
     lookup: (index: OffsetIndex) => number,
-    test: HeaderTest,
+    test: BatchHeaderPredicate,
     request: ReadRequest,
     done: Found,
   ): void {
@@ -158,7 +164,7 @@ export class SegmentReader {
    * Reads one header after another. It loops where reads are synchronous, so that a sparse index cannot overflow the
    * stack.
    */
-  #search(segment: Segment, from: number, test: HeaderTest, request: ReadRequest, done: Found): void {
+  #search(segment: Segment, from: number, test: BatchHeaderPredicate, request: ReadRequest, done: Found): void {
     let position = from;
     for (;;) {
       if (segment.sizeInBytes - position < headerBytesMin) {
@@ -170,7 +176,7 @@ export class SegmentReader {
       let respondedAt: number | undefined;
       let isNow = true;
       this.#readInto(segment.log, block, blockAt, request, (error, bytesRead) => {
-        const next = error ?? searchBlock(segment, block.subarray(0, bytesRead), blockAt, test);
+        const next = error ?? findBatchInBlock(segment, block.subarray(0, bytesRead), blockAt, test);
         if (typeof next !== "number") {
           if (Error.isError(next)) done(next, undefined);
           else done(undefined, next);
@@ -208,7 +214,7 @@ export class SegmentReader {
     const { truncations } = state;
     const { upTo, rangeBytesMin = 0 } = request;
     const positionMax = first.position + bytesMax;
-    const end = new RangeEnd(first, upTo, positionMax);
+    const end = new BatchRangeEndFinder(first, upTo, positionMax);
     const lookup = (index: OffsetIndex): number => Math.max(end.position, index.lookupEnding(upTo, positionMax));
     this.#searchFromIndex(segment, lookup, end.test, request, (error, beyond) => {
       if (this.#isOutdated(segment, truncations, request)) {
@@ -225,7 +231,7 @@ export class SegmentReader {
   }
 
   /** Returns undefined if the file gives no range. The read that follows then reports any error. */
-  #rangeResult(segment: Segment, from: number, end: RangeEnd, upTo: number): ReadResult | undefined {
+  #rangeResult(segment: Segment, from: number, end: BatchRangeEndFinder, upTo: number): ReadResult | undefined {
     const { position, nextOffset } = end;
     const sizeInBytes = position - from;
     let range: FileRange | undefined;

@@ -11,8 +11,8 @@ import { readMessageSet, recordBatch } from "@samsa/protocol/records";
 import { leaderEpochOf, maxTimestampOf } from "../batches/batch-header.ts";
 import { inflatedBytesMax } from "../batches/batch-inflation.ts";
 import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
+import { processLargeBatch } from "../batches/incremental-work-runner.ts";
 import { batchAt, tryVisitRecordsSync, visitInSteps } from "../batches/long-batch.ts";
-import { workOnLongBatch } from "../batches/pausing-work-runner.ts";
 import type { PartitionState } from "../partition-state.ts";
 import type { Segment } from "../segments/segment.ts";
 import type { StorageContext } from "../storage-context.ts";
@@ -151,7 +151,7 @@ async function firstOfLong(
   target: SearchTarget,
 ): Promise<TimestampedOffset | undefined> {
   try {
-    return await workOnLongBatch(context, function* (memory) {
+    return await processLargeBatch(context, function* (memory) {
       const search = new Search(batch.bytes, 0, target);
       const records = yield* memory.records(batch.bytes);
       yield* visitInSteps(batch.bytes, records, search.visit, () => search.found !== undefined);

@@ -13,7 +13,10 @@ export interface CleanShutdown {
 }
 
 /** Returns undefined if the last shutdown was not clean. */
-export async function takeCleanShutdown(files: FileSystem, directory: string): Promise<CleanShutdown | undefined> {
+export async function consumeCleanShutdownFile(
+  files: FileSystem,
+  directory: string,
+): Promise<CleanShutdown | undefined> {
   const path = `${directory}/${cleanShutdownName}`;
   if ((await files.status(path)) === undefined) return undefined;
   const text = (await files.readWhole(path)).toString("utf8");

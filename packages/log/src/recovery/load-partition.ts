@@ -31,7 +31,7 @@ import {
 } from "../files/file-names.ts";
 import { LogDirectoryError } from "../files/meta-properties.ts";
 import { parsePartitionMetadata, writeTopicId } from "../files/partition-metadata.ts";
-import { readWholeQuickly, statusQuickly } from "../files/quick-files.ts";
+import { readWithLatencyGuard, statWithLatencyGuard } from "../files/quick-files.ts";
 import { LeaderEpochCache } from "../leader-epoch-cache.ts";
 import type { LogConfig } from "../log-config.ts";
 import { type LoadedPartition, newSegment, rollJitterMs, writeSnapshotNow } from "../partition-state.ts";
@@ -75,7 +75,7 @@ export async function loadPartition(context: StorageContext, options: LoadOption
   const snapshots = snapshotsOf(names);
   const producers = new ProducerState();
   const storedEpochs = formatEpochEntries(epochs.entries);
-  const load: PartitionLoad = { context, options, segments, snapshots, producers, epochs, isDamaged: false };
+  const load: PartitionLoadContext = { context, options, segments, snapshots, producers, epochs, isDamaged: false };
 
   if (!options.isClean) await recoverSegments(load);
   let logEndOffset = await readLogEndOffset(load);
@@ -140,7 +140,7 @@ export async function loadPartition(context: StorageContext, options: LoadOption
 }
 
 /** The data shared by the steps of loading. */
-export interface PartitionLoad {
+export interface PartitionLoadContext {
   readonly context: StorageContext;
   readonly options: LoadOptions;
   readonly segments: Segments;
@@ -158,7 +158,7 @@ async function readTopicId(
 ): Promise<string | undefined> {
   if (!names.has(partitionMetadataName)) return undefined;
   const path = `${options.directory}/${partitionMetadataName}`;
-  const topicId = parsePartitionMetadata((await readWholeQuickly(context, path)).toString("utf8"));
+  const topicId = parsePartitionMetadata((await readWithLatencyGuard(context, path)).toString("utf8"));
   if (topicId === undefined) throw new LogDirectoryError(`${path} is malformed`);
   if (options.topicId !== undefined && options.topicId !== topicId) {
     throw new LogDirectoryError(`${path}: topic id is ${topicId}, expected ${options.topicId}`);
@@ -183,7 +183,7 @@ async function readEpochs(context: StorageContext, directory: string, names: Set
   if (!names.has(leaderEpochCheckpointName)) return [];
   const path = `${directory}/${leaderEpochCheckpointName}`;
   try {
-    return parseEpochEntries((await readWholeQuickly(context, path)).toString("utf8"));
+    return parseEpochEntries((await readWithLatencyGuard(context, path)).toString("utf8"));
   } catch (error) {
     if (error instanceof CheckpointFormatError) throw new LogDirectoryError(`${path}: ${error.message}`);
     throw error;
@@ -204,7 +204,7 @@ async function openSegments(context: StorageContext, options: LoadOptions, names
   for (const name of [...names].sort()) {
     const baseOffset = offsetOfFileName(name, logSuffix);
     if (baseOffset === undefined) continue;
-    const status = await statusQuickly(context, `${options.directory}/${name}`);
+    const status = await statWithLatencyGuard(context, `${options.directory}/${name}`);
     segments.add(
       new Segment(context.fileCache, {
         directory: options.directory,
@@ -246,7 +246,7 @@ async function removeOrphans(
  * offset. As in Apache Kafka, a gap between two segments is valid, since compaction may leave one without any trace in
  * other files.
  */
-async function recoverSegments(load: PartitionLoad): Promise<void> {
+async function recoverSegments(load: PartitionLoadContext): Promise<void> {
   const { segments, options } = load;
   const first = Math.max(0, segments.floorIndex(options.recoveryPoint));
   const startedAt = segments.at(first)?.baseOffset;
@@ -271,7 +271,7 @@ async function recoverSegments(load: PartitionLoad): Promise<void> {
  * Rebuilds the indexes and the producer snapshot of the segment before the recovery point. It may have been flushed
  * while it was active and finished afterwards without a sync, so they are unreliable.
  */
-async function rebuildIndexesBefore(load: PartitionLoad, segment: Segment, endOffset: number): Promise<void> {
+async function rebuildIndexesBefore(load: PartitionLoadContext, segment: Segment, endOffset: number): Promise<void> {
   const { context, options, producers } = load;
   await loadProducerState(load, options.logStartOffset, segment.baseOffset);
   const { sizeInBytes } = segment;
@@ -286,7 +286,7 @@ async function rebuildIndexesBefore(load: PartitionLoad, segment: Segment, endOf
   keepSnapshot(load, endOffset);
 }
 
-async function removeSegmentsAfter(load: PartitionLoad, index: number, endOffset: number): Promise<void> {
+async function removeSegmentsAfter(load: PartitionLoadContext, index: number, endOffset: number): Promise<void> {
   const { context, options, segments, snapshots } = load;
   load.isDamaged = true;
   const dropped = segments.removeFrom(index + 1);
@@ -307,7 +307,7 @@ async function removeSegmentsAfter(load: PartitionLoad, index: number, endOffset
 }
 
 /** Writes a snapshot, so that the next start or a truncation need not read the recovered segment again. */
-function keepSnapshot({ context, options, producers, snapshots }: PartitionLoad, endOffset: number): void {
+function keepSnapshot({ context, options, producers, snapshots }: PartitionLoadContext, endOffset: number): void {
   const content = encodeProducerSnapshot(producers.entries);
   writeSnapshotNow(context, options.directory, { content, endOffset });
   snapshots.add(endOffset);
@@ -329,7 +329,7 @@ async function removeSegments(
 }
 
 /** Returns the end offset of the last segment. Bytes after its last batch (preallocated space) are truncated. */
-async function readLogEndOffset(load: PartitionLoad): Promise<number> {
+async function readLogEndOffset(load: PartitionLoadContext): Promise<number> {
   const { segments, context, options } = load;
   const segment = segments.all.at(-1);
   if (segment === undefined) return options.logStartOffset;
@@ -366,7 +366,7 @@ async function readLogEndOffset(load: PartitionLoad): Promise<number> {
 }
 
 /** Returns whether any index was rebuilt. */
-async function rebuildMissingIndexes(load: PartitionLoad, names: Set<string>): Promise<boolean> {
+async function rebuildMissingIndexes(load: PartitionLoadContext, names: Set<string>): Promise<boolean> {
   let hasNew = false;
   for (const segment of load.segments.all) {
     const isMissing = [offsetIndexSuffix, timeIndexSuffix].some(

@@ -1,12 +1,12 @@
 /** Checks every batch of a segment after an unclean shutdown, and rebuilds its indexes. */
 import { recordBatch } from "@samsa/protocol/records";
-import { batchProblem } from "../batches/batch-check.ts";
+import { batchValidationError } from "../batches/batch-check.ts";
 import { hasProducerId, lastOffsetOf, leaderEpochOf, maxTimestampOf } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
 import { producerChangeOf } from "../producers/producer-state.ts";
 import type { Segment } from "../segments/segment.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
-import type { PartitionLoad } from "./load-partition.ts";
+import type { PartitionLoadContext } from "./load-partition.ts";
 
 /**
  * Truncates the segment at its first invalid batch. Returns the number of bytes lost and the segment's end offset. The
@@ -14,7 +14,7 @@ import type { PartitionLoad } from "./load-partition.ts";
  * epochs. Rejects with `FileSystemError`.
  */
 export async function recoverSegment(
-  load: PartitionLoad,
+  load: PartitionLoadContext,
   segment: Segment,
 ): Promise<{ readonly bytesLost: number; readonly isCutOff: boolean; readonly nextOffset: number }> {
   const { context, options } = load;
@@ -22,7 +22,7 @@ export async function recoverSegment(
   let nextOffset = segment.baseOffset;
   segment.resetForScan({ keepTransactions: false });
   const visit = (b: Buffer, at: number): string | undefined => {
-    const problem = batchProblem(b, at, { segmentBaseOffset: segment.baseOffset, nextOffset });
+    const problem = batchValidationError(b, at, { segmentBaseOffset: segment.baseOffset, nextOffset });
     if (problem !== undefined) return problem;
     indexRecoveredBatch(load, segment, b, at);
     nextOffset = lastOffsetOf(b, at) + 1;
@@ -47,7 +47,7 @@ export async function recoverSegment(
 }
 
 /** Adds a valid batch to the segment's indexes, the epochs and the producers. Throws `FileSystemError`. */
-export function indexRecoveredBatch(load: PartitionLoad, segment: Segment, b: Buffer, at: number): void {
+export function indexRecoveredBatch(load: PartitionLoadContext, segment: Segment, b: Buffer, at: number): void {
   segment.appended(load.options.config, {
     sizeInBytes: recordBatch.sizeInBytes(b, at),
     lastOffset: lastOffsetOf(b, at),

@@ -7,11 +7,11 @@
  * failure.
  */
 import { type FileSystem, FileSystemError } from "@samsa/env";
-import { runningMarkName } from "../files/file-names.ts";
+import { runningMarkerFileName } from "../files/file-names.ts";
 
 /** Returns the epoch of the killed broker; -1 if data may have been lost. Rejects with `FileSystemError`. */
-export async function takeRunningMark(files: FileSystem, directory: string): Promise<number> {
-  const path = `${directory}/${runningMarkName}`;
+export async function consumeRunningMarker(files: FileSystem, directory: string): Promise<number> {
+  const path = `${directory}/${runningMarkerFileName}`;
   if ((await files.status(path)) === undefined) return -1;
   const [epoch, ...identity] = (await files.readWhole(path)).toString("utf8").split(" ");
   const isSame = identity.join(" ") === (await files.cacheIdentity(path));
@@ -23,8 +23,8 @@ export async function takeRunningMark(files: FileSystem, directory: string): Pro
  * The file is not synced, because a power failure invalidates it anyway. If it cannot be written, only the next start
  * takes longer.
  */
-export async function writeRunningMark(files: FileSystem, directory: string, brokerEpoch: number): Promise<void> {
-  const path = `${directory}/${runningMarkName}`;
+export async function writeRunningMarker(files: FileSystem, directory: string, brokerEpoch: number): Promise<void> {
+  const path = `${directory}/${runningMarkerFileName}`;
   try {
     const file = await files.open(path, "write");
     try {
@@ -38,9 +38,9 @@ export async function writeRunningMark(files: FileSystem, directory: string, bro
   }
 }
 
-export async function removeRunningMark(files: FileSystem, directory: string): Promise<void> {
+export async function removeRunningMarker(files: FileSystem, directory: string): Promise<void> {
   try {
-    await files.remove(`${directory}/${runningMarkName}`);
+    await files.remove(`${directory}/${runningMarkerFileName}`);
   } catch (error) {
     if (!(error instanceof FileSystemError)) throw error;
   }

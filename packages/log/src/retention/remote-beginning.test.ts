@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import { remoteStorageHolder } from "../partition-log.ts";
+import { remoteStorageRetentionHolder } from "../partition-log.ts";
 import { ProducerEntry } from "../producers/producer-entry.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
 import { batchOf, smallConfig, TestLog } from "../test-log.ts";
@@ -55,7 +55,7 @@ test("local retention keeps records that replaced truncated ones, although the o
     t.log.updateHighWatermark(t.log.logEndOffset);
   };
   await append();
-  t.log.holdRetention(remoteStorageHolder, 12);
+  t.log.holdRetention(remoteStorageRetentionHolder, 12);
   await t.settle(t.log.truncateTo(0));
   await append();
   await t.settle(t.log.enforceRetention(t.world.clock.nowMs()));

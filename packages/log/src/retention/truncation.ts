@@ -8,7 +8,7 @@ import assert from "node:assert";
 import { recordBatch } from "@samsa/protocol/records";
 import { lastOffsetOf, maxTimestampOf } from "../batches/batch-header.ts";
 import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
-import type { RemoteStartState } from "../partition-log-api.ts";
+import type { StateAfterRemoteLog } from "../partition-log-api.ts";
 import type { PartitionState } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
 import type { Segment } from "../segments/segment.ts";
@@ -66,21 +66,25 @@ export function truncateFullyAndStartAt(state: PartitionState, removal: SegmentR
 }
 
 /** The log continues behind what remote storage has of it. Rejects with `FileSystemError`. */
-export async function startAfterRemote(
+export async function startAfterRemoteLog(
   state: PartitionState,
   removal: SegmentRemoval,
-  beginning: RemoteStartState,
+  beginning: StateAfterRemoteLog,
 ): Promise<void> {
   assert(state.isTiered, "only a tiered log can start in remote storage");
   await restartAt(state, removal, beginning);
 }
 
 /** Removes all records from the files; the next append starts at `offset`. */
-function restartAt(state: PartitionState, removal: SegmentRemoval, beginning: RemoteStartState): Promise<void> {
+function restartAt(state: PartitionState, removal: SegmentRemoval, beginning: StateAfterRemoteLog): Promise<void> {
   return whileTruncating(state, () => removeAll(state, removal, beginning));
 }
 
-async function removeAll(state: PartitionState, removal: SegmentRemoval, beginning: RemoteStartState): Promise<void> {
+async function removeAll(
+  state: PartitionState,
+  removal: SegmentRemoval,
+  beginning: StateAfterRemoteLog,
+): Promise<void> {
   const { offset, logStartOffset, leaderEpochs, producerSnapshot } = beginning;
   state.context.world.logger.info("log truncated completely", { partition: state.name, at: offset });
   await startTruncation(state, 0);

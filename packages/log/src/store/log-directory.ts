@@ -13,7 +13,7 @@ import {
   type PartitionOffset,
   parsePartitionOffsets,
 } from "../files/checkpoint-file.ts";
-import { DiskLatencyGuard, loadingLimits } from "../files/disk-latency-guard.ts";
+import { DiskLatencyGuard, startupDiskLatencyLimits } from "../files/disk-latency-guard.ts";
 import {
   cleanerCheckpointName,
   highWatermarkCheckpointName,
@@ -39,9 +39,9 @@ import { TimeSlice } from "../long-work/time-slice.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
-import { takeCleanShutdown, writeCleanShutdown } from "../recovery/clean-shutdown.ts";
+import { consumeCleanShutdownFile, writeCleanShutdown } from "../recovery/clean-shutdown.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
-import { removeRunningMark, takeRunningMark, writeRunningMark } from "../recovery/running-mark.ts";
+import { consumeRunningMarker, removeRunningMarker, writeRunningMarker } from "../recovery/running-mark.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { makeLogDirectory } from "./make-log-directory.ts";
 
@@ -213,12 +213,12 @@ export class LogDirectory {
           directoryId: id,
         });
       }
-      const clean = await takeCleanShutdown(world.files, path);
+      const clean = await consumeCleanShutdownFile(world.files, path);
       const found = {
         id,
         lock,
         previousBrokerEpoch: clean?.brokerEpoch ?? -1,
-        intactSinceEpoch: await takeRunningMark(world.files, path),
+        intactSinceEpoch: await consumeRunningMarker(world.files, path),
         isClean: clean !== undefined,
       };
       return new LogDirectory(shared, options, found);
@@ -243,7 +243,7 @@ export class LogDirectory {
         cleanedUpTo: await this.#readOffsets(cleanerCheckpointName),
       };
       const { clock } = this.context.world;
-      const pace = new DiskLatencyGuard(clock, loadingLimits);
+      const pace = new DiskLatencyGuard(clock, startupDiskLatencyLimits);
       const slice = new TimeSlice(clock);
       await forEachConcurrently(atOnceMax, names, async (name) => {
         if (isGivenUp()) return;
@@ -406,7 +406,7 @@ export class LogDirectory {
 
   /** Called when the broker has registered with this epoch. From now on, `.samsa_running` is valid. */
   async registered(brokerEpoch: number): Promise<void> {
-    if (this.#failure === undefined) await writeRunningMark(this.context.world.files, this.path, brokerEpoch);
+    if (this.#failure === undefined) await writeRunningMarker(this.context.world.files, this.path, brokerEpoch);
   }
 
   /** Closes and checkpoints everything, then writes `.kafka_cleanshutdown` if nothing has failed. */
@@ -415,7 +415,7 @@ export class LogDirectory {
     await this.checkpointRecoveryPoints();
     await this.checkpointHighWatermarks();
     await this.checkpointLogStartOffsets();
-    await removeRunningMark(this.context.world.files, this.path);
+    await removeRunningMarker(this.context.world.files, this.path);
     // Partitions that were not loaded are only as clean as they were at the start.
     const isClean = this.#isClean || this.#untouched.size === 0;
     try {
@@ -446,7 +446,7 @@ export class LogDirectory {
     if (this.#failure !== undefined) return;
     this.#failure = error;
     // The kernel drops data that it could not write.
-    void removeRunningMark(this.context.world.files, this.path);
+    void removeRunningMarker(this.context.world.files, this.path);
     this.context.world.logger.error("log directory is offline", { directory: this.path, problem: error.message });
     this.#failed(this, error);
   }

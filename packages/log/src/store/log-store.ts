@@ -6,17 +6,17 @@
  */
 import assert from "node:assert";
 import { BoundedMap, type BufferPool, type FileSystemError, type Timer, type World } from "@samsa/env";
-import { WriteTurns } from "../appending/write-turns.ts";
+import { AppendCoalescer } from "../appending/append-coalescer.ts";
 import { defaultScrubConfig, LogScrub, type ScrubConfig, type ScrubRound } from "../checking/log-scrub.ts";
 import type { DamagedBatch } from "../checking/scrub-partition.ts";
 import { type CleanerConfig, defaultCleanerConfig, LogCleaner } from "../compaction/log-cleaner.ts";
 import { FileCache } from "../files/file-cache.ts";
 import { partitionDirectoryName, remoteIndexCacheName, strayDirectoryName } from "../files/file-names.ts";
 import { LogDirectoryError } from "../files/meta-properties.ts";
-import { statusQuickly } from "../files/quick-files.ts";
+import { statWithLatencyGuard } from "../files/quick-files.ts";
 import type { LogConfig } from "../log-config.ts";
+import { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
-import { InflationBudget } from "../long-work/inflation-budget.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
 import type { AssignDirectory } from "../moving/replica-move.ts";
@@ -197,8 +197,8 @@ export class LogStore {
       fileCache: new FileCache(world.files, limits),
       indexCache: new IndexCache({ bytesMax: limits.indexCacheBytesMax }),
       tailCache: new TailCache(options.pool, { bytesMax: limits.tailCacheBytesMax }),
-      inflationBudget: new InflationBudget(world.clock),
-      writeTurns: new WriteTurns(world.clock),
+      inflationBudget: new DecompressionBudget(world.clock),
+      writeTurns: new AppendCoalescer(world.clock),
       producerIdExpirationMs: limits.producerIdExpirationMs,
     };
     const directories: LogDirectory[] = [];
@@ -303,7 +303,7 @@ export class LogStore {
   async #createIn(directory: LogDirectory, path: string, options: CreatePartitionOptions): Promise<PartitionLog> {
     const { files, logger } = this.#world;
     await directory.setUntouchedAside(options.topic, options.partition);
-    const isNew = (await statusQuickly(directory.context, path)) === undefined;
+    const isNew = (await statWithLatencyGuard(directory.context, path)) === undefined;
     try {
       await files.makeDirectory(path);
       const found = { recoveryPoint: 0, logStartOffset: 0, highWatermark: 0, isClean: false };

@@ -58,7 +58,7 @@ export function decideByAcls(index: AclIndex, question: AclRequest, resourceName
  * Whether the client may be allowed the operation on any resource of the type: an ALLOW exists that no DENY covers
  * completely. Implied operations do not count here.
  */
-export function isAllowedOnAny(index: AclIndex, question: AclRequest): boolean {
+export function isAllowedOnAnyResource(index: AclIndex, question: AclRequest): boolean {
   const type = aclResourceType[question.resourceType];
   const operation = aclOperation[question.operation];
   const own = [...index.ofType(type)].filter((acl) => names(acl, operation) && isFor(acl, question));

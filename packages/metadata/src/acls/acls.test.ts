@@ -12,7 +12,7 @@ import {
 } from "@samsa/protocol/acl-codes";
 import { standardAuthorizer } from "../configuration/authorizer-settings.ts";
 import {
-  bootstrapAt,
+  bootstrapRecordsAtLevel,
   committedImage,
   createTestBed,
   newRecords,
@@ -142,7 +142,7 @@ test("an ACL's host may be a CIDR range from metadata.version 4.4-IV1 on", async
   const range = { host: "10.0.0.0/8" };
   const [[old] = []] = await create(createTestBed(withAuthorizer), range);
   assert.equal(old, errorCode.UNSUPPORTED_VERSION);
-  const bed = createTestBed({ ...withAuthorizer, bootstrapRecords: bootstrapAt("metadata.version", 32) });
+  const bed = createTestBed({ ...withAuthorizer, bootstrapRecords: bootstrapRecordsAtLevel("metadata.version", 32) });
   const [good, [bad] = []] = await create(bed, range, { host: "10.0.0.0/99" });
   assert.deepEqual([good, bad], [created, errorCode.INVALID_REQUEST]);
 });

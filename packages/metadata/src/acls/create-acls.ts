@@ -12,7 +12,7 @@ import {
 import type { CreateAclsRequest, CreateAclsRequestAclCreation } from "@samsa/protocol/messages/create-acls-request";
 import type { CreateAclsResponse } from "@samsa/protocol/messages/create-acls-response";
 import { authorizerSettings } from "../configuration/authorizer-settings.ts";
-import { addressRangesLevel } from "../features/feature-levels.ts";
+import { cidrAclMetadataLevel } from "../features/feature-levels.ts";
 import type { Acl } from "../image/acl-index.ts";
 import { metadataVersionFeature } from "../image/features-image.ts";
 import {
@@ -73,7 +73,7 @@ function aclRecord({ image, random }: ControlState, acl: Acl): MetadataRecord {
 /** Checks in Kafka's order. */
 function creationError(creation: CreateAclsRequestAclCreation, metadataVersion: number): ApiError | undefined {
   const problem = creationProblem(creation);
-  if (problem === undefined && isAddressRange(creation.host) && metadataVersion < addressRangesLevel) {
+  if (problem === undefined && isAddressRange(creation.host) && metadataVersion < cidrAclMetadataLevel) {
     // Older brokers would take the range for a host name.
     const reason = "CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.";
     return { code: errorCode.UNSUPPORTED_VERSION, message: reason };

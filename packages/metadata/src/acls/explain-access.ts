@@ -5,7 +5,7 @@ import { type AclOperation, type AclResourceType, clusterName, wildcard } from "
 import { AclIndex } from "../image/acl-index.ts";
 import { decideByAcls } from "./acl-decision.ts";
 import { hostAddress } from "./host-address.ts";
-import { aclFromNames, type NamedAcl } from "./named-acl.ts";
+import { type AclWithEnumNames, aclFromNames } from "./named-acl.ts";
 
 interface Resource {
   readonly resourceType: AclResourceType;
@@ -24,7 +24,7 @@ export interface AccessDecision {
   readonly host: string;
   /** Null if no ACL exists for the resource. */
   readonly isAllowed: boolean | null;
-  readonly rule: NamedAcl | null;
+  readonly rule: AclWithEnumNames | null;
 }
 
 export interface AccessExplanation extends AccessDecision {
@@ -42,7 +42,7 @@ export function resourcesToCheck({ operation, resourceType, resourceName }: Acce
 }
 
 /** `covering` has all ACLs that apply to these resources. */
-export function explainAccess(covering: readonly NamedAcl[], question: AccessQuery): AccessExplanation {
+export function explainAccess(covering: readonly AclWithEnumNames[], question: AccessQuery): AccessExplanation {
   const { principal, operation } = question;
   const byNumbers = new Map(covering.map((acl) => [aclFromNames(acl), acl]));
   const index = AclIndex.empty.withChanges({ added: byNumbers.keys() });

@@ -1,5 +1,5 @@
 /** ACLs: authorization, filters and hosts. */
-export { type AclDecision, type AclRequest, decideByAcls, isAllowedOnAny } from "./acl-decision.ts";
+export { type AclDecision, type AclRequest, decideByAcls, isAllowedOnAnyResource } from "./acl-decision.ts";
 export { type AclFilter, matchesAclFilter } from "./acl-filter.ts";
 export {
   type AccessDecision,
@@ -9,4 +9,4 @@ export {
   resourcesToCheck,
 } from "./explain-access.ts";
 export { hostAddress, hostAddressOf, hostBytes } from "./host-address.ts";
-export { aclFromNames, type NamedAcl } from "./named-acl.ts";
+export { type AclWithEnumNames, aclFromNames } from "./named-acl.ts";

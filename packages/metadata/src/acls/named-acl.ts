@@ -10,7 +10,7 @@ import {
 } from "@samsa/protocol/acl-codes";
 import type { Acl } from "../image/acl-index.ts";
 
-export interface NamedAcl {
+export interface AclWithEnumNames {
   readonly resourceType: AclResourceType;
   readonly resourceName: string;
   readonly patternType: "LITERAL" | "PREFIXED";
@@ -20,7 +20,7 @@ export interface NamedAcl {
   readonly permissionType: keyof typeof aclPermissionType;
 }
 
-export function aclFromNames(acl: NamedAcl): Acl {
+export function aclFromNames(acl: AclWithEnumNames): Acl {
   return {
     resourceType: aclResourceType[acl.resourceType],
     resourceName: acl.resourceName,

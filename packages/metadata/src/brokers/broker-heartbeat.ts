@@ -9,7 +9,7 @@ import type { BrokerHeartbeatResponse } from "@samsa/protocol/messages/broker-he
 import type { BrokerRegistration } from "../image/cluster-image.ts";
 import { staleBrokerEpoch } from "../operation/broker-epoch.ts";
 import type { ApiError, ControlOperation, ControlState } from "../operation/control-operation.ts";
-import { hasLeaderships } from "../partitions/partition-elections.ts";
+import { leadsAnyPartition } from "../partitions/partition-elections.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import {
   controlledShutdownRecords,
@@ -31,7 +31,7 @@ export const brokerHeartbeat: ControlOperation<BrokerHeartbeatRequest, BrokerHea
     const { wantFence, wantShutDown, offlineLogDirs } = request;
     const { current, next } = state.heartbeats.nextState(
       { brokerId, currentMetadataOffset: metadataOffset, wantFence, wantShutDown },
-      () => hasLeaderships(state, brokerId),
+      () => leadsAnyPartition(state, brokerId),
     );
     const fenced = next === "fenced" || next === "shutdown-now";
     const records = [

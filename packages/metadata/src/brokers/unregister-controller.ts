@@ -5,7 +5,7 @@
 import { errorCode } from "@samsa/protocol";
 import type { UnregisterControllerRequest } from "@samsa/protocol/messages/unregister-controller-request";
 import type { UnregisterControllerResponse } from "@samsa/protocol/messages/unregister-controller-response";
-import { controllerRemovalLevel } from "../features/feature-levels.ts";
+import { unregisterControllerMetadataLevel } from "../features/feature-levels.ts";
 import { metadataVersionFeature } from "../image/features-image.ts";
 import {
   type ApiError,
@@ -30,7 +30,7 @@ function refusal({ config, image }: ControlState, controllerId: number): ApiErro
   if (controllerId === config.nodeId) {
     return invalidRequest("Controller cannot unregister itself while it is active.");
   }
-  if (image.features.level(metadataVersionFeature) < controllerRemovalLevel) {
+  if (image.features.level(metadataVersionFeature) < unregisterControllerMetadataLevel) {
     const message = "The current MetadataVersion is too old to support controller unregistration.";
     return { code: errorCode.UNSUPPORTED_VERSION, message };
   }

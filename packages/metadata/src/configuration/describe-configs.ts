@@ -10,7 +10,7 @@ import { isDynamicBrokerKey } from "./dynamic-broker-config.ts";
 import { type ConfigKey, type ConfigScope, configDefinition } from "./keys/config-definition.ts";
 import { type ConfigType, type ConfigValue, formatConfigValue } from "./keys/config-value.ts";
 import { brokerSynonyms, topicSynonyms } from "./synonyms.ts";
-import { topicValue } from "./topic-config.ts";
+import { effectiveTopicValue } from "./topic-config.ts";
 
 /** ConfigSource in DescribeConfigs. */
 export const configSource = {
@@ -62,7 +62,7 @@ export function describeTopicConfigs(overrides: ReadonlyMap<string, string>, bro
   const names = new Set([...visibleNames(definition), ...overrides.keys()]);
   return [...names].sort().map((name) => {
     const key = definition.get(name);
-    const value = key === undefined ? null : formatConfigValue(key.type, topicValue(name, overrides, broker));
+    const value = key === undefined ? null : formatConfigValue(key.type, effectiveTopicValue(name, overrides, broker));
     const brokerName = topicSynonyms.get(name)?.[0]?.name;
     const synonymChain = brokerName === undefined ? [] : brokerSynonymChain(brokerName, broker, false);
     const synonyms = overrides.has(name)

@@ -52,7 +52,7 @@ export function isDynamicBrokerKey(name: string): boolean {
  */
 export function dynamicBrokerConfigError(
   changed: ReadonlyMap<string, string>,
-  level: DynamicLevel,
+  level: DynamicConfigScope,
   current: BrokerConfigLayers,
 ): string | undefined {
   const levelError = dynamicKeysError(changed, level);
@@ -63,10 +63,13 @@ export function dynamicBrokerConfigError(
   return brokerConfigError(after) ?? newlyUnsupported(before, after) ?? reconfigurationError(before, after);
 }
 
-export type DynamicLevel = "per-broker" | "cluster-wide";
+export type DynamicConfigScope = "per-broker" | "cluster-wide";
 
 /** Validates each key of a layer that is already in the metadata, and returns the errors by key. */
-export function dynamicKeyErrors(layer: ReadonlyMap<string, string>, level: DynamicLevel): ReadonlyMap<string, string> {
+export function dynamicKeyErrors(
+  layer: ReadonlyMap<string, string>,
+  level: DynamicConfigScope,
+): ReadonlyMap<string, string> {
   const errors = new Map<string, string>();
   for (const [name, text] of layer) {
     const error = dynamicKeysError(new Map([[name, text]]), level);
@@ -85,7 +88,7 @@ function newlyUnsupported(before: BrokerConfig, after: BrokerConfig): string | u
 }
 
 /** Checks only names, levels and types, which the controller can do without the broker's own configuration. */
-export function dynamicKeysError(changed: ReadonlyMap<string, string>, level: DynamicLevel): string | undefined {
+export function dynamicKeysError(changed: ReadonlyMap<string, string>, level: DynamicConfigScope): string | undefined {
   const names = [...changed.keys()];
   const definition = configDefinition("broker");
   const listed = (sentence: string, wrong: readonly string[]) =>

@@ -32,7 +32,7 @@ export {
   topicDefaultsOf,
 } from "./describe-configs.ts";
 export { configDocumentation } from "./documentation/config-documentation.ts";
-export { type DynamicLevel, dynamicBrokerConfigError, dynamicKeyErrors } from "./dynamic-broker-config.ts";
+export { type DynamicConfigScope, dynamicBrokerConfigError, dynamicKeyErrors } from "./dynamic-broker-config.ts";
 export { type ConfigKey, type ConfigScope, configDefinition } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
 export { durationMs } from "./keys/duration.ts";

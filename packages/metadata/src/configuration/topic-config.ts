@@ -12,7 +12,11 @@ import type { ConfigValue } from "./keys/config-value.ts";
  * The effective value of a topic key: the override, else the broker's value, else Kafka's default. An override that an
  * older release accepted but that is invalid now (a `segment.bytes` below a megabyte) is ignored.
  */
-export function topicValue(name: string, overrides: ReadonlyMap<string, string>, broker: BrokerConfig): ConfigValue {
+export function effectiveTopicValue(
+  name: string,
+  overrides: ReadonlyMap<string, string>,
+  broker: BrokerConfig,
+): ConfigValue {
   const key = configDefinition("topic").get(name);
   assert(key !== undefined, `${name} is not a topic key`);
   const text = overrides.get(name);
@@ -27,7 +31,7 @@ const asTotal = -2;
 
 /** `overrides`: the topic's ConfigRecords. */
 export function topicConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): LogConfig {
-  const effective = (name: string) => topicValue(name, overrides, broker);
+  const effective = (name: string) => effectiveTopicValue(name, overrides, broker);
   const number = (name: string) => asNumber(name, effective(name));
   const unlimited = (name: string) => {
     const value = number(name);
@@ -125,8 +129,8 @@ function tableNameError(name = ""): string | undefined {
 }
 
 function compactionLagError(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): string | undefined {
-  const lowest = topicValue("min.compaction.lag.ms", overrides, broker) ?? 0;
-  const highest = topicValue("max.compaction.lag.ms", overrides, broker) ?? 0;
+  const lowest = effectiveTopicValue("min.compaction.lag.ms", overrides, broker) ?? 0;
+  const highest = effectiveTopicValue("max.compaction.lag.ms", overrides, broker) ?? 0;
   return lowest > highest
     ? `conflict topic config setting min.compaction.lag.ms (${lowest}) > max.compaction.lag.ms (${highest})`
     : undefined;
@@ -143,7 +147,7 @@ function remoteStorageError(
   if (!isTiered(overrides)) return isTiered(existing) ? switchOffError(overrides, broker) : undefined;
   if (!broker.boolean("remote.log.storage.system.enable"))
     return "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage. Controllers need remote.log.storage.system.enable=true, too.";
-  const cleanupPolicy = topicValue("cleanup.policy", overrides, broker);
+  const cleanupPolicy = effectiveTopicValue("cleanup.policy", overrides, broker);
   if (Array.isArray(cleanupPolicy) && cleanupPolicy.includes("compact"))
     return "Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being an empty list.";
   return (
@@ -168,8 +172,8 @@ function localRetentionError(
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): string | undefined {
-  const local = asNumber(name, topicValue(name, overrides, broker));
-  const limit = asNumber(total, topicValue(total, overrides, broker));
+  const local = asNumber(name, effectiveTopicValue(name, overrides, broker));
+  const limit = asNumber(total, effectiveTopicValue(total, overrides, broker));
   if (limit < 0 || local === asTotal) return undefined;
   const invalid = (reason: string) => `Invalid value ${local} for configuration ${name}: ${reason}`;
   if (local < 0) return invalid(`Value must not be -1 as ${total} value is set as ${limit}.`);
@@ -182,7 +186,7 @@ function copyLagError(
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): string | undefined {
-  const number = (name: string): number => asNumber(name, topicValue(name, overrides, broker));
+  const number = (name: string): number => asNumber(name, effectiveTopicValue(name, overrides, broker));
   const name = `remote.copy.lag.${unit}`;
   const lag = number(name);
   const local = number(`local.retention.${unit}`);

@@ -14,14 +14,14 @@ export function defaultBootstrapRecords(): MetadataRecord[] {
   return initialFeatureLevels.map(([feature, level]) => featureLevelRecord(feature, level));
 }
 
-export interface LoadedLog {
+export interface LoadedMetadataLogState {
   /** Whether the log holds nothing but raft's own records, or only an unfinished bootstrap transaction. */
   readonly isEmpty: boolean;
   /** The offset of a BeginTransactionRecord whose transaction is still open. */
   readonly openTransactionOffset: number | undefined;
 }
 
-export function activationRecords(log: LoadedLog, config: ControllerConfig): MetadataRecord[] {
+export function activationRecords(log: LoadedMetadataLogState, config: ControllerConfig): MetadataRecord[] {
   const abort: MetadataRecord = {
     type: "AbortTransactionRecord",
     version: 0,

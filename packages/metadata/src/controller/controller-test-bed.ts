@@ -189,7 +189,7 @@ export class RaftInMemory implements RaftClient<MetadataRecord> {
 }
 
 /** The bootstrap records of a cluster with this feature at another level than the default. */
-export function bootstrapAt(feature: string, level: number): MetadataRecord[] {
+export function bootstrapRecordsAtLevel(feature: string, level: number): MetadataRecord[] {
   return defaultBootstrapRecords().map((record) =>
     record.type === "FeatureLevelRecord" && record.message.name === feature
       ? featureLevelRecord(feature, level)
@@ -315,7 +315,7 @@ export function heartbeat(
 }
 
 /** One short line for each record. */
-export function summaries(records: readonly MetadataRecord[]): string[] {
+export function recordSummaries(records: readonly MetadataRecord[]): string[] {
   return records.map((record) => {
     switch (record.type) {
       case "FeatureLevelRecord":
@@ -344,7 +344,7 @@ export function newRecords(bed: TestBed): () => string[] {
   return () => {
     const records = bed.raft.records().slice(seen);
     seen += records.length;
-    return summaries(records);
+    return recordSummaries(records);
   };
 }
 

@@ -9,13 +9,13 @@ import { configRecord } from "../image/configurations-image.ts";
 import { lostDirectory, unassignedDirectory } from "../image/partition-image.ts";
 import { LogReplay } from "../loading/log-replay.ts";
 import {
-  bootstrapAt,
+  bootstrapRecordsAtLevel,
   createTestBed,
   directoryOfBroker,
   heartbeat,
   newRecords,
+  recordSummaries,
   registration,
-  summaries,
   type TestBed,
 } from "./controller-test-bed.ts";
 
@@ -49,7 +49,7 @@ async function createIn(bed: TestBed, brokerEpoch: number, directories: readonly
 
 test("an empty metadata log gets the bootstrap records in one transaction, in Kafka's order", () => {
   const { raft } = createTestBed();
-  assert.deepStrictEqual(summaries(raft.records()), [
+  assert.deepStrictEqual(recordSummaries(raft.records()), [
     "BeginTransactionRecord",
     "metadata.version=30",
     "eligible.leader.replicas.version=1",
@@ -470,12 +470,12 @@ test("a controller does not become active on a metadata log with unsupported fea
     ["transaction.version", 3, /transaction\.version is at level 3, but only 0 to 2 are supported/],
   ];
   for (const [feature, level, reason] of refused)
-    assert.throws(() => createTestBed({ bootstrapRecords: bootstrapAt(feature, level) }), {
+    assert.throws(() => createTestBed({ bootstrapRecords: bootstrapRecordsAtLevel(feature, level) }), {
       name: "UnsupportedFeatureLevelError",
       message: reason,
     });
-  createTestBed({ bootstrapRecords: bootstrapAt("transaction.version", 1) });
+  createTestBed({ bootstrapRecords: bootstrapRecordsAtLevel("transaction.version", 1) });
   // As formatted by Apache Kafka 4.4.
-  createTestBed({ bootstrapRecords: bootstrapAt("metadata.version", 33) });
-  createTestBed({ bootstrapRecords: bootstrapAt("share.version", 2) });
+  createTestBed({ bootstrapRecords: bootstrapRecordsAtLevel("metadata.version", 33) });
+  createTestBed({ bootstrapRecords: bootstrapRecordsAtLevel("share.version", 2) });
 });

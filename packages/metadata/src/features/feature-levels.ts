@@ -11,9 +11,9 @@ export const elrFeature = "eligible.leader.replicas.version";
 export const lowestMetadataVersion = 30;
 const highestMetadataVersion = 33;
 /** From 4.4-IV1 on, the host of an ACL can be an address range (KIP-1276). */
-export const addressRangesLevel = 32;
+export const cidrAclMetadataLevel = 32;
 /** From 4.4-IV2 on, there is a record for unregistered controllers. */
-export const controllerRemovalLevel = 33;
+export const unregisterControllerMetadataLevel = 33;
 
 /** The features that brokers and controllers register as supported. */
 export const supportedFeatures: readonly FeatureRange[] = [
@@ -67,8 +67,8 @@ export const initialFeatureLevels: readonly (readonly [feature: string, level: n
 ];
 
 /** Whether a downgrade of metadata.version is lossless: no level in between has added records. */
-export function isLossless(current: number, level: number): boolean {
-  return level >= lowestMetadataVersion && current < addressRangesLevel;
+export function isDowngradeLossless(current: number, level: number): boolean {
+  return level >= lowestMetadataVersion && current < cidrAclMetadataLevel;
 }
 
 function range(name: string, minSupportedVersion: number, maxSupportedVersion: number): FeatureRange {

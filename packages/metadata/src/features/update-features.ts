@@ -19,7 +19,7 @@ import type { ApiError, ControlOperation, ControlState } from "../operation/cont
 import { nodeConfiguration } from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { elrSafetyRecords } from "./elr-safety.ts";
-import { elrFeature, isLossless, kraftVersionFeature, supportedFeatures } from "./feature-levels.ts";
+import { elrFeature, isDowngradeLossless, kraftVersionFeature, supportedFeatures } from "./feature-levels.ts";
 
 /** FeatureUpdate.UpgradeType in the protocol. */
 const upgradeType = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const;
@@ -81,7 +81,7 @@ function updateError(state: ControlState, update: UpdateFeaturesRequestFeatureUp
   }
   if (feature !== metadataVersionFeature || level > current) return undefined;
   const isUnsafe = type === upgradeType.unsafeDowngrade;
-  if (!isUnsafe && isLossless(current, level)) return undefined;
+  if (!isUnsafe && isDowngradeLossless(current, level)) return undefined;
   const cause = isUnsafe
     ? "Unsafe metadata downgrade is not supported in this version."
     : "Refusing to perform the requested downgrade because it might delete metadata information.";

@@ -2,14 +2,14 @@
 
 import { configResourceType } from "@samsa/protocol";
 import { BrokerConfig } from "../configuration/broker-config.ts";
-import { type DynamicLevel, dynamicKeyErrors } from "../configuration/dynamic-broker-config.ts";
-import { topicValue } from "../configuration/topic-config.ts";
+import { type DynamicConfigScope, dynamicKeyErrors } from "../configuration/dynamic-broker-config.ts";
+import { effectiveTopicValue } from "../configuration/topic-config.ts";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { TopicImage } from "../image/topics-image.ts";
 import type { ControlState } from "./control-operation.ts";
 
 /** Caches the results of `validKeys` for as long as the image has the layer. */
-const valid: Record<DynamicLevel, WeakMap<ReadonlyMap<string, string>, ReadonlyMap<string, string>>> = {
+const valid: Record<DynamicConfigScope, WeakMap<ReadonlyMap<string, string>, ReadonlyMap<string, string>>> = {
   "per-broker": new WeakMap(),
   "cluster-wide": new WeakMap(),
 };
@@ -18,7 +18,7 @@ const valid: Record<DynamicLevel, WeakMap<ReadonlyMap<string, string>, ReadonlyM
  * Removes invalid keys: a log from Apache Kafka may have values of an older release that are now out of bounds. Kafka
  * ignores them too.
  */
-function validKeys(layer: ReadonlyMap<string, string>, level: DynamicLevel): ReadonlyMap<string, string> {
+function validKeys(layer: ReadonlyMap<string, string>, level: DynamicConfigScope): ReadonlyMap<string, string> {
   const known = valid[level].get(layer);
   if (known !== undefined) return known;
   const wrong = dynamicKeyErrors(layer, level);
@@ -56,5 +56,5 @@ export function uncleanLeaderElectionEnabled(state: ControlState, topic: TopicIm
 function topicSetting(state: ControlState, topicName: string, key: string) {
   const { configurations } = state.image;
   const overrides = configurations.properties(configResourceType.topic, topicName);
-  return topicValue(key, overrides, nodeConfiguration(configurations, state.config));
+  return effectiveTopicValue(key, overrides, nodeConfiguration(configurations, state.config));
 }

@@ -24,7 +24,7 @@ import {
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { manualAssignmentError } from "../replicas/partition-assignment.ts";
 import type { PartitionOfTopic, RequestedChange } from "./partition-elections.ts";
-import { isReassigning, reassignedTo, replicationFactorOf, revertedReassignment } from "./reassignment.ts";
+import { isReassigning, replicationFactorOf, revertedReassignment, startReassignment } from "./reassignment.ts";
 import { RequestedChanges } from "./requested-changes.ts";
 
 export const alterPartitionReassignments: ControlOperation<
@@ -112,7 +112,7 @@ class Reassignments {
       const message = `The replication factor is changed from ${replicationFactor} to ${replicas.length}`;
       return { code: errorCode.INVALID_REPLICATION_FACTOR, message };
     }
-    return { target: reassignedTo(partition, replicas), election: "clean" };
+    return { target: startReassignment(partition, replicas), election: "clean" };
   }
 
   #cancelled({ topic, partitionIndex, partition }: PartitionOfTopic): RequestedChange | ApiError {

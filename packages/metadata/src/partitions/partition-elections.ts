@@ -10,7 +10,7 @@ import { defaultDirectory, isActive, isOnlineDirectory } from "../replicas/broke
 import { type Election, type PartitionChangeInput, partitionChange } from "./partition-change.ts";
 
 /** Exactly one of `remove`, `add` and `uncleanShutdown` is set. The image does not contain the change yet. */
-export interface BrokerChange {
+export interface BrokerStateChange {
   /** The broker is removed from every ISR and can no longer lead. */
   readonly remove?: number;
   /** The broker can lead from now on. */
@@ -24,7 +24,7 @@ export interface BrokerChange {
 /** Returns the records for every partition that `concerns` selects. */
 export function electionRecords(
   state: ControlState,
-  change: BrokerChange,
+  change: BrokerStateChange,
   concerns: (partition: PartitionImage) => boolean,
 ): MetadataRecord[] {
   const records: MetadataRecord[] = [];
@@ -51,7 +51,7 @@ export interface RequestedChange extends Pick<PartitionChangeInput, "target"> {
   /** If omitted, the topic's configuration determines whether an unclean election is allowed. */
   readonly election?: Election;
   /** If omitted, the brokers are in the state that the image shows. */
-  readonly change?: BrokerChange;
+  readonly change?: BrokerStateChange;
 }
 
 /**
@@ -104,7 +104,7 @@ export class PartitionElections {
   }
 }
 
-function mayLead(state: ControlState, change: BrokerChange, brokerId: number, partition: PartitionImage): boolean {
+function mayLead(state: ControlState, change: BrokerStateChange, brokerId: number, partition: PartitionImage): boolean {
   if (brokerId === change.remove || brokerId === change.uncleanShutdown) return false;
   const broker = state.image.cluster.broker(brokerId);
   if (broker === undefined) return false;
@@ -114,7 +114,7 @@ function mayLead(state: ControlState, change: BrokerChange, brokerId: number, pa
   return change.offlineDirectories?.includes(directory) !== true;
 }
 
-export function hasLeaderships(state: ControlState, brokerId: number): boolean {
+export function leadsAnyPartition(state: ControlState, brokerId: number): boolean {
   for (const topic of state.image.topics.byName.values()) {
     for (const partition of topic.partitions.values()) if (partition.leader === brokerId) return true;
   }

@@ -33,7 +33,7 @@ export function completedReassignment(assignment: Assignment): Assignment {
  * others are in sync. Replicas that an earlier reassignment was adding are still being added if they are requested here
  * too.
  */
-export function reassignedTo(partition: PartitionImage, requested: readonly number[]): Omit<Assignment, "isr"> {
+export function startReassignment(partition: PartitionImage, requested: readonly number[]): Omit<Assignment, "isr"> {
   const { replicas, addingReplicas } = partition;
   const removing = replicas.filter((replica) => !requested.includes(replica)).sort(ascending);
   const adding = requested.filter((replica) => !replicas.includes(replica) || addingReplicas.includes(replica));

@@ -15,7 +15,7 @@ export interface UsableBroker {
   readonly fenced: boolean;
 }
 
-export type Placement =
+export type PlacementResult =
   | { readonly replicas: readonly (readonly number[])[]; readonly error?: undefined }
   | { readonly replicas?: undefined; readonly error: string };
 
@@ -26,7 +26,7 @@ export function placeReplicas(
   brokers: readonly UsableBroker[],
   requested: { partitions: number; replicationFactor: number },
   random: Random,
-): Placement {
+): PlacementResult {
   if (requested.replicationFactor <= 0) {
     return {
       error: `Invalid replication factor ${requested.replicationFactor}: the replication factor must be positive.`,

@@ -3,7 +3,7 @@ import type { FileSystem, TlsOptions } from "@samsa/env";
 import { clientTls, tlsSettingsOf } from "./tls-options.ts";
 
 export { certificatesOf } from "./store-content.ts";
-export { storeFiles } from "./tls-material.ts";
+export { keyStoreFiles } from "./tls-material.ts";
 export { clientTls, listenerTls, listenerTlsSettings } from "./tls-options.ts";
 
 /** For clients. Rejects with an error that says what is wrong, without any secret. */

@@ -5,7 +5,7 @@
 import { createHash, pbkdf2Sync } from "node:crypto";
 import { toPem } from "jks-js";
 import forge from "node-forge";
-import { certificatesOf, type StoreContent } from "./store-content.ts";
+import { certificatesOf, type KeyStoreContent } from "./store-content.ts";
 
 export { readJceks } from "./jceks-store.ts";
 
@@ -41,13 +41,13 @@ Reflect.set(
     pbkdf2Sync(bytesOf(password), bytesOf(salt), rounds, bytes, digest?.algorithm ?? "sha1").toString("latin1"),
 );
 
-export function readJks(bytes: Buffer, password: string, keyPassword: string | undefined): StoreContent {
+export function readJks(bytes: Buffer, password: string, keyPassword: string | undefined): KeyStoreContent {
   const entries = Object.values(toPem(bytes, password, keyPassword));
   const certificates = entries.flatMap(({ ca = "", cert = "" }) => certificatesOf(ca + cert));
   return { key: entries.find(({ key }) => key !== undefined)?.key, certificates };
 }
 
-export function readPkcs12(bytes: Buffer, password: string): StoreContent {
+export function readPkcs12(bytes: Buffer, password: string): KeyStoreContent {
   const store = forge.pkcs12.pkcs12FromAsn1(forge.asn1.fromDer(bytes.toString("latin1")), password);
   const bags = store.safeContents.flatMap(({ safeBags }) => safeBags);
   // The library only parses RSA keys, and returns others as ASN.1.

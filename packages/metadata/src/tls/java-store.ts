@@ -4,21 +4,21 @@
  *
  * The library is loaded with the first such store, to keep the startup fast.
  */
-import { type StoreContent, StoreError } from "./store-content.ts";
+import { type KeyStoreContent, KeyStoreError } from "./store-content.ts";
 
 const jksBegins = 0xfeedfeed;
 const jceksBegins = 0xcececece;
 /** The DER tag of a SEQUENCE. */
 const pkcs12Begins = 0x30;
 
-/** Throws `StoreError`. */
+/** Throws `KeyStoreError`. */
 export async function readJavaStore(
   bytes: Buffer,
   { password, keyPassword }: { readonly password: string; readonly keyPassword: string | undefined },
-): Promise<StoreContent> {
+): Promise<KeyStoreContent> {
   const begins = bytes.length >= 4 ? bytes.readUInt32BE(0) : 0;
   if (begins !== jksBegins && begins !== jceksBegins && bytes[0] !== pkcs12Begins) {
-    throw new StoreError(
+    throw new KeyStoreError(
       bytes.includes("-----BEGIN ")
         ? "it contains PEM, so its type must be PEM"
         : "it is not a PKCS12, JKS or JCEKS store",
@@ -29,8 +29,8 @@ export async function readJavaStore(
     if (begins === jceksBegins) return readJceks(bytes, password, keyPassword);
     return begins === jksBegins ? readJks(bytes, password, keyPassword) : readPkcs12(bytes, password);
   } catch (error) {
-    if (error instanceof StoreError) throw error;
-    throw new StoreError(reasonOf(error));
+    if (error instanceof KeyStoreError) throw error;
+    throw new KeyStoreError(reasonOf(error));
   }
 }
 

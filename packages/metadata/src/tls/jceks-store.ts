@@ -4,16 +4,16 @@
  */
 import { createDecipheriv, createHash } from "node:crypto";
 import forge from "node-forge";
-import { type StoreContent, StoreError } from "./store-content.ts";
+import { type KeyStoreContent, KeyStoreError } from "./store-content.ts";
 
 const digestBytes = 20;
 const keyTag = 1;
 const certificateTag = 2;
 
-export function readJceks(bytes: Buffer, password: string, keyPassword = password): StoreContent {
+export function readJceks(bytes: Buffer, password: string, keyPassword = password): KeyStoreContent {
   const content = bytes.subarray(0, -digestBytes);
   const digest = createHash("sha1").update(utf16(password)).update("Mighty Aphrodite").update(content).digest();
-  if (password !== "" && !digest.equals(bytes.subarray(-digestBytes))) throw new StoreError("its password is wrong");
+  if (password !== "" && !digest.equals(bytes.subarray(-digestBytes))) throw new KeyStoreError("its password is wrong");
   const reader = new StoreReader(content);
   // Magic number and version.
   reader.skip(8);
@@ -23,7 +23,7 @@ export function readJceks(bytes: Buffer, password: string, keyPassword = passwor
   for (let entry = 0; entry < count; entry++) {
     const tag = reader.int();
     if (tag !== keyTag && tag !== certificateTag)
-      throw new StoreError("it contains a secret key, which only Java can read: remove it from the store");
+      throw new KeyStoreError("it contains a secret key, which only Java can read: remove it from the store");
     reader.text();
     // The entry's creation date.
     reader.skip(8);
@@ -47,7 +47,7 @@ class StoreReader {
 
   skip(length: number): Buffer {
     this.#at += length;
-    if (this.#at > this.#content.length) throw new StoreError("it is truncated");
+    if (this.#at > this.#content.length) throw new KeyStoreError("it is truncated");
     return this.#content.subarray(this.#at - length, this.#at);
   }
 
@@ -75,7 +75,7 @@ function decrypted(info: Buffer, password: string): Buffer {
   try {
     return Buffer.concat([cipher.update(encrypted), cipher.final()]);
   } catch {
-    throw new StoreError("ssl.key.password is wrong for its private key");
+    throw new KeyStoreError("ssl.key.password is wrong for its private key");
   }
 }
 
@@ -84,7 +84,7 @@ function valueAt(node: forge.asn1.Asn1, ...directories: readonly number[]): Buff
   const [place, ...further] = directories;
   if (place === undefined) return Buffer.from(typeof node.value === "string" ? node.value : "", "latin1");
   const inner = typeof node.value === "string" ? undefined : node.value[place];
-  if (inner === undefined) throw new StoreError("its private key has an unsupported format");
+  if (inner === undefined) throw new KeyStoreError("its private key has an unsupported format");
   return valueAt(inner, ...further);
 }
 

@@ -1,9 +1,9 @@
 /** Keys and certificates in PEM, from a file or from the value of a setting (KIP-651). */
 import { createPrivateKey } from "node:crypto";
-import { certificatesOf, pemBlocksOf, type StoreContent, StoreError } from "./store-content.ts";
+import { certificatesOf, type KeyStoreContent, KeyStoreError, pemBlocksOf } from "./store-content.ts";
 
-/** `keyPassword`: the password of an encrypted private key. Throws `StoreError`. */
-export function readPem(text: string, keyPassword: string | undefined): StoreContent {
+/** `keyPassword`: the password of an encrypted private key. Throws `KeyStoreError`. */
+export function readPem(text: string, keyPassword: string | undefined): KeyStoreContent {
   const [key] = pemBlocksOf(text, "[A-Z ]*PRIVATE KEY");
   return { key: key === undefined ? undefined : plainKey(key, keyPassword), certificates: certificatesOf(text) };
 }
@@ -15,8 +15,8 @@ function plainKey(key: string, passphrase: string | undefined): string {
   } catch {
     // The platform's error message may contain parts of the key.
     const isEncrypted = key.includes("ENCRYPTED");
-    if (!isEncrypted) throw new StoreError("the private key is invalid; it must be in PKCS#8 format");
-    throw new StoreError(
+    if (!isEncrypted) throw new KeyStoreError("the private key is invalid; it must be in PKCS#8 format");
+    throw new KeyStoreError(
       passphrase === undefined
         ? "the private key is encrypted, but ssl.key.password is not set"
         : "ssl.key.password is wrong for the private key",

@@ -1,5 +1,5 @@
 /** The contents of a key store in any format, as PEM. */
-export interface StoreContent {
+export interface KeyStoreContent {
   /** The unencrypted private key; undefined if the store only has certificates. */
   readonly key: string | undefined;
   /** In the store's order. */
@@ -9,8 +9,8 @@ export interface StoreContent {
 /**
  * The message completes a sentence that begins with the store's setting and location. Invariant: it contains no secret.
  */
-export class StoreError extends Error {
-  override readonly name = "StoreError";
+export class KeyStoreError extends Error {
+  override readonly name = "KeyStoreError";
 }
 
 export function certificatesOf(pem: string): string[] {

@@ -8,7 +8,7 @@ import type { FileSystem } from "@samsa/env";
 import { ConfigurationError } from "../configuration/configuration-error.ts";
 import { readJavaStore } from "./java-store.ts";
 import { readPem } from "./pem-store.ts";
-import { type StoreContent, StoreError } from "./store-content.ts";
+import { type KeyStoreContent, KeyStoreError } from "./store-content.ts";
 
 /** Returns undefined if the setting is not set. */
 export type TlsSettings = (key: string) => string | undefined;
@@ -28,7 +28,7 @@ export async function readTlsMaterial(files: Files, settings: TlsSettings): Prom
   return { own, ca };
 }
 
-export function storeFiles(settings: TlsSettings): readonly string[] {
+export function keyStoreFiles(settings: TlsSettings): readonly string[] {
   return ["ssl.keystore.location", "ssl.truststore.location"].flatMap((key) => settings(key) ?? []);
 }
 
@@ -70,7 +70,7 @@ async function readStore(
   files: Files,
   settings: TlsSettings,
   { name, inline, setting }: StoreSettings,
-): Promise<{ readonly content: StoreContent; readonly location: string } | undefined> {
+): Promise<{ readonly content: KeyStoreContent; readonly location: string } | undefined> {
   const location = settings(`ssl.${name}.location`);
   const password = settings(`ssl.${name}.password`);
   const isPem = (settings(`ssl.${name}.type`) ?? "JKS").toUpperCase() === "PEM";
@@ -94,7 +94,7 @@ async function readStore(
     return { content: withErrorsAt(position, () => readPem(bytes.toString("utf8"), keyPassword)), location: position };
   // As in Java, a store without a password is read without checking its integrity.
   const content = await readJavaStore(bytes, { password: password ?? "", keyPassword }).catch((error: unknown) => {
-    if (password !== undefined || !(error instanceof StoreError)) return refuse(position, error);
+    if (password !== undefined || !(error instanceof KeyStoreError)) return refuse(position, error);
     throw new ConfigurationError(`${position} requires a password: ssl.${name}.password. Without it, ${error.message}`);
   });
   return { content, location: position };
@@ -109,7 +109,7 @@ function withErrorsAt<T>(location: string, read: () => T): T {
 }
 
 function refuse(location: string, error: unknown): never {
-  if (error instanceof StoreError) throw new ConfigurationError(`${location}: ${error.message}`);
+  if (error instanceof KeyStoreError) throw new ConfigurationError(`${location}: ${error.message}`);
   throw error;
 }
 

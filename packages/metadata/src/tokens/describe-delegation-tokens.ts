@@ -6,7 +6,7 @@ import type { SecurityImage } from "../image/security-image.ts";
 import { tokenHmac } from "./token-hmac.ts";
 import { isOwnerOrRenewer, principalParts, principalText } from "./token-principals.ts";
 
-export interface TokenReader {
+export interface TokenDescribeCaller {
   /** For example `User:shop`. */
   readonly principal: string;
   /** Whether the client may describe a token that it neither owns nor renews. */
@@ -17,7 +17,7 @@ export interface TokenReader {
 export function describeDelegationTokens(
   { delegationTokens }: SecurityImage,
   { owners }: DescribeDelegationTokenRequest,
-  { secretKey, reader }: { readonly secretKey: string; readonly reader: TokenReader },
+  { secretKey, reader }: { readonly secretKey: string; readonly reader: TokenDescribeCaller },
 ): DescribeDelegationTokenResponseDescribedDelegationToken[] {
   const requested = owners?.map(principalText);
   return [...delegationTokens.values()]

@@ -3,7 +3,7 @@ import assert from "node:assert";
 import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { createTestBed, heartbeat, registration } from "../controller/controller-test-bed.ts";
-import { identitySettings } from "./recovered-topic.ts";
+import { recoveredTopicSettings } from "./recovered-topic.ts";
 
 const topicId = "Ua9fGJyDQeKLq3C5xw0h2g";
 
@@ -27,7 +27,10 @@ async function bedWithBroker() {
 
 test("a topic recovered from remote storage gets its topic id, its leader epoch and its configs", async () => {
   const { bed, create } = await bedWithBroker();
-  const created = await create("orders", { "retention.ms": "-1", ...identitySettings({ topicId, leaderEpoch: 7 }) });
+  const created = await create("orders", {
+    "retention.ms": "-1",
+    ...recoveredTopicSettings({ topicId, leaderEpoch: 7 }),
+  });
   assert.equal(created?.errorCode, errorCode.NONE);
   assert.equal(created?.topicId, topicId);
   const records = bed.raft.records();
@@ -35,18 +38,18 @@ test("a topic recovered from remote storage gets its topic id, its leader epoch 
   assert.deepEqual(epochs, [7, 7]);
   const settings = records.flatMap((each) => (each.type === "ConfigRecord" ? [each.message.name] : []));
   assert.deepEqual(settings, ["min.insync.replicas", "retention.ms"]);
-  assert.equal((await create("other", identitySettings({ topicId, leaderEpoch: 7 })))?.errorCode, 36);
+  assert.equal((await create("other", recoveredTopicSettings({ topicId, leaderEpoch: 7 })))?.errorCode, 36);
 });
 
 test("clients cannot choose a topic id, and an invalid id is rejected", async () => {
   const { create } = await bedWithBroker();
-  const refused = await create("orders", identitySettings({ topicId, leaderEpoch: 7 }), true);
+  const refused = await create("orders", recoveredTopicSettings({ topicId, leaderEpoch: 7 }), true);
   assert.match(refused?.errorMessage ?? "", /Unknown topic config name: samsa\.(topic\.id|leader\.epoch)/);
   for (const identity of [
     { topicId: "x", leaderEpoch: 1 },
     { topicId, leaderEpoch: -1 },
     { topicId, leaderEpoch: 2 ** 31 },
   ]) {
-    assert.equal((await create("orders", identitySettings(identity)))?.errorCode, errorCode.INVALID_CONFIG);
+    assert.equal((await create("orders", recoveredTopicSettings(identity)))?.errorCode, errorCode.INVALID_CONFIG);
   }
 });

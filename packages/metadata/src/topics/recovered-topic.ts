@@ -16,7 +16,7 @@ export interface TopicIdentity {
   readonly leaderEpoch: number;
 }
 
-export function identitySettings({ topicId, leaderEpoch }: TopicIdentity): Readonly<Record<string, string>> {
+export function recoveredTopicSettings({ topicId, leaderEpoch }: TopicIdentity): Readonly<Record<string, string>> {
   return { [idKey]: topicId, [leaderEpochKey]: String(leaderEpoch) };
 }
 

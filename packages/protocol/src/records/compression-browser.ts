@@ -4,12 +4,12 @@
  * Its own output is valid but uncompressed, because a page does not need to save bytes. Invariant: decompression throws only ProtocolError and
  * never allocates more than the limit.
  */
-import type { CodecWork } from "./codec-work.ts";
+import type { CompressionTask } from "./codec-work.ts";
 import { crc32Range } from "./crc32c-table.ts";
 import { Inflater } from "./deflate.ts";
 import { malformedCompressedData } from "./inflate-error.ts";
-import { storeLz4Frame } from "./lz4-frame.ts";
-import { storeSnappyBlock } from "./snappy-block.ts";
+import { uncompressedLz4Frame } from "./lz4-frame.ts";
+import { uncompressedSnappyBlock } from "./snappy-block.ts";
 import { zstdDecompress } from "./zstd-in-browsers.ts";
 
 export { zstdDecompress };
@@ -41,12 +41,12 @@ export function gzip(bytes: Buffer, _level: number): Buffer {
   return Buffer.concat(parts);
 }
 
-export function gzipWork(bytes: Buffer, level: number): CodecWork<Buffer> {
+export function gzipTask(bytes: Buffer, level: number): CompressionTask<Buffer> {
   return workOf(() => gzip(bytes, level));
 }
 
 /** There is no thread pool, so the work runs synchronously. */
-function workOf(now: () => Buffer): CodecWork<Buffer> {
+function workOf(now: () => Buffer): CompressionTask<Buffer> {
   return {
     now,
     start: (done) =>
@@ -63,24 +63,24 @@ function workOf(now: () => Buffer): CodecWork<Buffer> {
   };
 }
 
-export function gunzipWork(bytes: Buffer, bytesMax: number): CodecWork<Buffer> {
+export function gunzipTask(bytes: Buffer, bytesMax: number): CompressionTask<Buffer> {
   return workOf(() => gunzip(bytes, bytesMax));
 }
 
-export function zstdCompressWork(bytes: Buffer, level: number): CodecWork<Buffer> {
+export function zstdCompressTask(bytes: Buffer, level: number): CompressionTask<Buffer> {
   return workOf(() => zstdCompress(bytes, level));
 }
 
-export function zstdWork(bytes: Buffer, bytesMax: number): CodecWork<Buffer> {
+export function zstdDecompressTask(bytes: Buffer, bytesMax: number): CompressionTask<Buffer> {
   return workOf(() => zstdDecompress(bytes, bytesMax));
 }
 
-export function lz4FrameWork(bytes: Buffer): CodecWork<Buffer> {
+export function lz4CompressTask(bytes: Buffer): CompressionTask<Buffer> {
   return workOf(() => lz4CompressFrame(bytes));
 }
 
 /** Does nothing: the garbage collector frees the memory. */
-export function releaseInflated(_inflated: Buffer): void {}
+export function releaseDecompressed(_inflated: Buffer): void {}
 
 /** Several gzip members are concatenated. */
 export function gunzip(bytes: Buffer, bytesMax: number, _expectedBytes?: number): Buffer {
@@ -124,11 +124,11 @@ function afterGzipHeader(bytes: Buffer, start: number): number {
 }
 
 export function snappyCompressBlock(bytes: Buffer): Buffer {
-  return storeSnappyBlock(bytes);
+  return uncompressedSnappyBlock(bytes);
 }
 
 export function lz4CompressFrame(bytes: Buffer): Buffer {
-  return storeLz4Frame(bytes);
+  return uncompressedLz4Frame(bytes);
 }
 
 const zstdMagic = 0xfd2fb528;

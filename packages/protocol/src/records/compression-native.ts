@@ -2,7 +2,7 @@
  * The codecs in Node: zlib's gzip and zstd, and native modules for compressing snappy and lz4. compression-browser.ts
  * exports the same functions.
  *
- * Invariants: everything except `CodecWork` is synchronous; decompression fails only with ProtocolError. snappy and lz4
+ * Invariants: everything except `CompressionTask` is synchronous; decompression fails only with ProtocolError. snappy and lz4
  * are decompressed in TypeScript on all platforms (snappy-framing.ts, lz4-frame.ts), into memory of the caller.
  */
 import assert from "node:assert";
@@ -10,11 +10,11 @@ import assert from "node:assert";
 // says which version is required.
 import zlib, { type ZlibOptions, type ZstdOptions } from "node:zlib";
 import { ProtocolError } from "../protocol-error.ts";
-import type { CodecWork } from "./codec-work.ts";
-import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
-import { storeLz4Frame } from "./lz4-frame.ts";
+import type { CompressionTask } from "./codec-work.ts";
+import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
+import { uncompressedLz4Frame } from "./lz4-frame.ts";
 import { nativeLz4, nativeSnappy } from "./native.ts";
-import { storeSnappyBlock } from "./snappy-block.ts";
+import { uncompressedSnappyBlock } from "./snappy-block.ts";
 
 /** The smallest output chunk that zlib accepts. */
 const chunkBytesMin = 64;
@@ -23,7 +23,7 @@ export function gzip(bytes: Buffer, level: number): Buffer {
   return zlib.gzipSync(bytes, { level });
 }
 
-export function gzipWork(bytes: Buffer, level: number): CodecWork<Buffer> {
+export function gzipTask(bytes: Buffer, level: number): CompressionTask<Buffer> {
   return { now: () => gzip(bytes, level), start: (done) => zlib.gzip(bytes, { level }, callbackOf(done)) };
 }
 
@@ -31,7 +31,11 @@ export function gunzip(bytes: Buffer, bytesMax: number, expectedBytes: number | 
   return inflate("gzip", bytesMax, () => zlib.gunzipSync(bytes, inflateOptions(bytesMax, expectedBytes)));
 }
 
-export function gunzipWork(bytes: Buffer, bytesMax: number, expectedBytes: number | undefined): CodecWork<Buffer> {
+export function gunzipTask(
+  bytes: Buffer,
+  bytesMax: number,
+  expectedBytes: number | undefined,
+): CompressionTask<Buffer> {
   const options = inflateOptions(bytesMax, expectedBytes);
   return {
     now: () => gunzip(bytes, bytesMax, expectedBytes),
@@ -48,7 +52,7 @@ export function zstdCompress(bytes: Buffer, level: number): Buffer {
   return zlib.zstdCompressSync(bytes, zstdOptions(bytes, level));
 }
 
-export function zstdCompressWork(bytes: Buffer, level: number): CodecWork<Buffer> {
+export function zstdCompressTask(bytes: Buffer, level: number): CompressionTask<Buffer> {
   const options = zstdOptions(bytes, level);
   return {
     now: () => zstdCompress(bytes, level),
@@ -61,7 +65,11 @@ export function zstdDecompress(bytes: Buffer, bytesMax: number, expectedBytes: n
   return inflate("zstd", bytesMax, () => wholeZstd(bytes, zlib.zstdDecompressSync(bytes, options)));
 }
 
-export function zstdWork(bytes: Buffer, bytesMax: number, expectedBytes: number | undefined): CodecWork<Buffer> {
+export function zstdDecompressTask(
+  bytes: Buffer,
+  bytesMax: number,
+  expectedBytes: number | undefined,
+): CompressionTask<Buffer> {
   const options = { ...inflateOptions(bytesMax, expectedBytes), info: true };
   return {
     now: () => zstdDecompress(bytes, bytesMax, expectedBytes),
@@ -87,19 +95,19 @@ function isWithEngine(result: unknown): result is { buffer: Buffer; engine: { by
 
 /** Returns a snappy block without framing; uncompressed if the native module is unavailable. */
 export function snappyCompressBlock(bytes: Buffer): Buffer {
-  return nativeSnappy()?.compressSync(bytes) ?? storeSnappyBlock(bytes);
+  return nativeSnappy()?.compressSync(bytes) ?? uncompressedSnappyBlock(bytes);
 }
 
 /** Uncompressed if the native module is unavailable. */
 export function lz4CompressFrame(bytes: Buffer): Buffer {
-  return nativeLz4()?.compressFrameSync(bytes) ?? storeLz4Frame(bytes);
+  return nativeLz4()?.compressFrameSync(bytes) ?? uncompressedLz4Frame(bytes);
 }
 
-export function lz4FrameWork(bytes: Buffer): CodecWork<Buffer> {
+export function lz4CompressTask(bytes: Buffer): CompressionTask<Buffer> {
   return {
     now: () => lz4CompressFrame(bytes),
     start: (done) => {
-      const compressed = nativeLz4()?.compressFrame(bytes) ?? Promise.resolve(storeLz4Frame(bytes));
+      const compressed = nativeLz4()?.compressFrame(bytes) ?? Promise.resolve(uncompressedLz4Frame(bytes));
       compressed.then(
         (frame) => done(undefined, frame),
         (error: unknown) => done(asError(error), undefined),
@@ -112,7 +120,7 @@ export function lz4FrameWork(bytes: Buffer): CodecWork<Buffer> {
  * Frees the memory of decompressed data at once. The garbage collector would do so much later, and new memory costs a
  * page fault for every 4 KiB. `inflated` must not be used afterwards.
  */
-export function releaseInflated(inflated: Buffer): void {
+export function releaseDecompressed(inflated: Buffer): void {
   const { buffer } = inflated;
   // Small buffers share their memory with others.
   if ("transfer" in buffer && inflated.length > Buffer.poolSize) buffer.transfer(0);
@@ -132,7 +140,7 @@ function inflateOptions(bytesMax: number, expectedBytes: number | undefined): Zl
 function inflate(codec: string, bytesMax: number, call: () => Buffer): Buffer {
   try {
     const inflated = call();
-    if (inflated.length > bytesMax) throw inflatesTooFar(codec, bytesMax);
+    if (inflated.length > bytesMax) throw decompressedSizeError(codec, bytesMax);
     return inflated;
   } catch (error) {
     throw inflateError(codec, bytesMax, error);
@@ -156,7 +164,7 @@ function finish(codec: string, bytesMax: number, error: unknown, inflated: () =>
 function inflateError(codec: string, bytesMax: number, error: unknown): ProtocolError {
   if (error instanceof ProtocolError) return error;
   if (Error.isError(error) && "code" in error && error.code === "ERR_BUFFER_TOO_LARGE")
-    return inflatesTooFar(codec, bytesMax);
+    return decompressedSizeError(codec, bytesMax);
   return malformedCompressedData(codec, Error.isError(error) ? error.message : String(error));
 }
 

@@ -9,23 +9,23 @@
  */
 import {
   gunzip,
-  gunzipWork,
+  gunzipTask,
   gzip,
-  gzipWork,
+  gzipTask,
   lz4CompressFrame,
-  lz4FrameWork,
+  lz4CompressTask,
   snappyCompressBlock,
   zstdCompress,
-  zstdCompressWork,
+  zstdCompressTask,
   zstdDecompress,
-  zstdWork,
+  zstdDecompressTask,
 } from "#compression";
 import { ProtocolError } from "../protocol-error.ts";
 import { type BlockInflation, inflateWhole } from "./block-inflation.ts";
-import type { CodecWork } from "./codec-work.ts";
-import { isLz4ContentOver, Lz4Inflation, measureLz4Frame } from "./lz4-frame.ts";
+import type { CompressionTask } from "./codec-work.ts";
+import { Lz4Inflation, lz4ContentExceeds, measureLz4Frame } from "./lz4-frame.ts";
 import { type Compression, compression } from "./record-batch.ts";
-import { frameSnappy, isSnappyContentOver, SnappyFraming, SnappyInflation } from "./snappy-framing.ts";
+import { frameSnappy, SnappyFraming, SnappyInflation, snappyContentExceeds } from "./snappy-framing.ts";
 import { zstdContentBytesMax } from "./zstd-frame.ts";
 
 /** Kafka's default levels. snappy has no levels, and neither have JavaScript's lz4 libraries. */
@@ -85,7 +85,9 @@ export function decompress(codec: Compression, bytes: Buffer, options: Decompres
 }
 
 /** Returns whether the codec can decompress in steps. zlib's codecs cannot. */
-export function inflatesInSteps(codec: Compression): codec is typeof compression.LZ4 | typeof compression.SNAPPY {
+export function canDecompressIncrementally(
+  codec: Compression,
+): codec is typeof compression.LZ4 | typeof compression.SNAPPY {
   return codec === compression.LZ4 || codec === compression.SNAPPY;
 }
 
@@ -93,12 +95,12 @@ export function inflatesInSteps(codec: Compression): codec is typeof compression
  * Returns whether the decompressed size exceeds the limit, as far as that is known without decompressing. Throws
  * ProtocolError.
  */
-export function inflatesBeyond(
+export function decompressedSizeExceeds(
   codec: typeof compression.LZ4 | typeof compression.SNAPPY,
   bytes: Buffer,
   limit: number,
 ): boolean {
-  return codec === compression.LZ4 ? isLz4ContentOver(bytes, limit) : isSnappyContentOver(bytes, limit);
+  return codec === compression.LZ4 ? lz4ContentExceeds(bytes, limit) : snappyContentExceeds(bytes, limit);
 }
 
 /**
@@ -114,13 +116,15 @@ export function beginInflation(
 }
 
 /** `decompress` for the thread pool; only for gzip and zstd. Fails with ProtocolError. */
-export function inflateWork(
+export function decompressTask(
   codec: typeof compression.GZIP | typeof compression.ZSTD,
   bytes: Buffer,
   bytesMax: number,
-): CodecWork<Buffer> {
+): CompressionTask<Buffer> {
   const expected = expectedBytes(codec, bytes, bytesMax);
-  return codec === compression.GZIP ? gunzipWork(bytes, bytesMax, expected) : zstdWork(bytes, bytesMax, expected);
+  return codec === compression.GZIP
+    ? gunzipTask(bytes, bytesMax, expected)
+    : zstdDecompressTask(bytes, bytesMax, expected);
 }
 
 /** `compress` for the thread pool, or in steps for codecs that consist of many short calls. */
@@ -128,18 +132,18 @@ export function compressInBackground(
   codec: Compression,
   level: number | undefined,
   bytes: Buffer,
-): CodecWork<Buffer> | SnappyFraming {
+): CompressionTask<Buffer> | SnappyFraming {
   switch (codec) {
     case compression.NONE:
       throw new ProtocolError("", "no codec is available for this compression type");
     case compression.GZIP:
-      return gzipWork(bytes, level ?? defaultCompressionLevel.gzip);
+      return gzipTask(bytes, level ?? defaultCompressionLevel.gzip);
     case compression.SNAPPY:
       return new SnappyFraming(bytes, snappyCompressBlock);
     case compression.LZ4:
-      return lz4FrameWork(bytes);
+      return lz4CompressTask(bytes);
     case compression.ZSTD:
-      return zstdCompressWork(bytes, level ?? defaultCompressionLevel.zstd);
+      return zstdCompressTask(bytes, level ?? defaultCompressionLevel.zstd);
   }
 }
 

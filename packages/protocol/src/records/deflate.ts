@@ -4,7 +4,7 @@
  * Invariants: throws only ProtocolError; the output buffer doubles as needed but never exceeds `bytesMax`; never reads
  * beyond the input.
  */
-import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
+import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
 import { copyLongMatch } from "./lz4-block.ts";
 
 const codeBitsMax = 15;
@@ -112,7 +112,7 @@ export class Inflater {
   #grow(more: number): number {
     const at = this.#length;
     const needed = at + more;
-    if (needed > this.#bytesMax) throw inflatesTooFar("gzip", this.#bytesMax);
+    if (needed > this.#bytesMax) throw decompressedSizeError("gzip", this.#bytesMax);
     if (needed > this.#output.length) {
       const larger = Buffer.allocUnsafe(Math.min(this.#bytesMax, Math.max(needed, this.#output.length * 2, 1024)));
       this.#output.copy(larger, 0, 0, at);

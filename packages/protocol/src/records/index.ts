@@ -1,23 +1,23 @@
 /** Record batches, records, control records, compression and checksums; and reading message sets v0 and v1. */
 
-export { releaseInflated } from "#compression";
+export { releaseDecompressed } from "#compression";
 export { crc32c } from "#crc32c";
 export { decompress, loadCodecs } from "#decompression";
 export { batchesUpToEpoch } from "./batches-up-to-epoch.ts";
 export type { BlockInflation } from "./block-inflation.ts";
 export { type BatchToWrite, buildRecordBatch, type RecordToWrite } from "./build-record-batch.ts";
-export type { CodecWork } from "./codec-work.ts";
+export type { CompressionTask } from "./codec-work.ts";
 export {
   beginInflation,
+  canDecompressIncrementally,
   compress,
   compressInBackground,
   declaredInflatedBytes,
-  inflatesBeyond,
-  inflatesInSteps,
-  inflateWork,
+  decompressedSizeExceeds,
+  decompressTask,
 } from "./compression.ts";
 export { buildControlBatch, type ControlRecord, decodeControlRecord, isAbortMarker } from "./control-records.ts";
-export { InflatesTooFarError } from "./inflate-error.ts";
+export { DecompressedSizeError } from "./inflate-error.ts";
 export { type LegacyMessage, readMessageSet } from "./message-set.ts";
 export {
   type Compression,
@@ -39,5 +39,5 @@ export {
   readRecords,
   visitRecords,
 } from "./record-view.ts";
-export { type RecordWalk, RecordWalker, walkRecords } from "./record-walk.ts";
+export { type RecordValidationResult, RecordWalker, walkRecords } from "./record-walk.ts";
 export { emptyBatchOf, RetainedRecords } from "./retained-records.ts";

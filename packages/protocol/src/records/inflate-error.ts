@@ -2,10 +2,10 @@
 import { ProtocolError } from "../protocol-error.ts";
 
 /** The data may be valid, but is larger than the caller allows. */
-export class InflatesTooFarError extends ProtocolError {}
+export class DecompressedSizeError extends ProtocolError {}
 
-export function inflatesTooFar(codec: string, bytesMax: number): InflatesTooFarError {
-  return new InflatesTooFarError("", `${codec} data decompresses to more than ${bytesMax} bytes`);
+export function decompressedSizeError(codec: string, bytesMax: number): DecompressedSizeError {
+  return new DecompressedSizeError("", `${codec} data decompresses to more than ${bytesMax} bytes`);
 }
 
 export function malformedCompressedData(codec: string, reason: string): ProtocolError {

@@ -7,14 +7,14 @@ import { test } from "node:test";
 import { createZstdCompress, gzipSync, zstdCompressSync } from "node:zlib";
 import fc from "fast-check";
 import { ProtocolError } from "../protocol-error.ts";
-import type { CodecWork } from "./codec-work.ts";
+import type { CompressionTask } from "./codec-work.ts";
 import {
   beginInflation,
+  canDecompressIncrementally,
   compressInBackground,
   declaredInflatedBytes,
-  inflatesBeyond,
-  inflatesInSteps,
-  inflateWork,
+  decompressedSizeExceeds,
+  decompressTask,
 } from "./compression.ts";
 import * as browser from "./compression-browser.ts";
 import * as native from "./compression-native.ts";
@@ -22,8 +22,8 @@ import {
   buildRecordBatch,
   compress,
   compression,
+  DecompressedSizeError,
   decompress,
-  InflatesTooFarError,
   RecordWalker,
   recordBatch,
   recordBatchHeaderBytes,
@@ -60,7 +60,7 @@ function outcomeOf(call: () => Buffer): Buffer | string {
   }
 }
 
-function elsewhere(work: CodecWork<Buffer>): Promise<Buffer | string> {
+function elsewhere(work: CompressionTask<Buffer>): Promise<Buffer | string> {
   return new Promise((resolve) => {
     let isNow = true;
     work.start((error, result) => {
@@ -82,7 +82,7 @@ for (const [name, codec] of codecs) {
       async (bytes, damage, stepBytes) => {
         const stored = damaged(compress(codec, undefined, [bytes]), damage);
         const atOnce = outcomeOf(() => decompress(codec, stored, { bytesMax }));
-        if (inflatesInSteps(codec)) {
+        if (canDecompressIncrementally(codec)) {
           const inSteps = outcomeOf(() => {
             const inflation = beginInflation(codec, stored, bytesMax);
             inflation.begin(Buffer.alloc(inflation.memoryBytes, 0xdb));
@@ -92,9 +92,9 @@ for (const [name, codec] of codecs) {
           });
           assert.deepStrictEqual(inSteps, atOnce);
         } else {
-          assert.deepStrictEqual(await elsewhere(inflateWork(codec, stored, bytesMax)), atOnce);
+          assert.deepStrictEqual(await elsewhere(decompressTask(codec, stored, bytesMax)), atOnce);
           assert.deepStrictEqual(
-            outcomeOf(() => inflateWork(codec, stored, bytesMax).now()),
+            outcomeOf(() => decompressTask(codec, stored, bytesMax).now()),
             atOnce,
           );
         }
@@ -117,13 +117,13 @@ for (const [name, codec] of codecs) {
 
 test("the browser codecs' thread pool tasks give the same results as their synchronous functions", async () => {
   const bytes = Buffer.alloc(1000, "abc");
-  assert(bytes.equals((await elsewhere(browser.gunzipWork(native.gzip(bytes, 6), 1000))) as Buffer));
-  assert.strictEqual(typeof (await elsewhere(browser.gunzipWork(native.gzip(bytes, 6), 999))), "string");
-  assert(bytes.equals((await elsewhere(browser.zstdWork(browser.zstdCompress(bytes, 3), 1000))) as Buffer));
+  assert(bytes.equals((await elsewhere(browser.gunzipTask(native.gzip(bytes, 6), 1000))) as Buffer));
+  assert.strictEqual(typeof (await elsewhere(browser.gunzipTask(native.gzip(bytes, 6), 999))), "string");
+  assert(bytes.equals((await elsewhere(browser.zstdDecompressTask(browser.zstdCompress(bytes, 3), 1000))) as Buffer));
   for (const [work, now] of [
-    [browser.gzipWork(bytes, 6), browser.gzip(bytes, 6)],
-    [browser.zstdCompressWork(bytes, 3), browser.zstdCompress(bytes, 3)],
-    [browser.lz4FrameWork(bytes), browser.lz4CompressFrame(bytes)],
+    [browser.gzipTask(bytes, 6), browser.gzip(bytes, 6)],
+    [browser.zstdCompressTask(bytes, 3), browser.zstdCompress(bytes, 3)],
+    [browser.lz4CompressTask(bytes), browser.lz4CompressFrame(bytes)],
   ] as const) {
     assert.deepStrictEqual(await elsewhere(work), now);
   }
@@ -131,10 +131,10 @@ test("the browser codecs' thread pool tasks give the same results as their synch
 
 test("releasing a decompressed buffer frees it, unless it shares its memory", () => {
   const large = native.gunzip(gzipSync(Buffer.alloc(1 << 20, "x")), 1 << 20, 1 << 20);
-  native.releaseInflated(large);
+  native.releaseDecompressed(large);
   assert.strictEqual(large.length, 0);
   const small = native.gunzip(gzipSync(Buffer.alloc(100, "x")), 100, 100);
-  native.releaseInflated(small);
+  native.releaseDecompressed(small);
   assert.strictEqual(small.toString(), "x".repeat(100));
 });
 
@@ -190,10 +190,10 @@ test("every codec distinguishes output over the limit from malformed data", asyn
   for (const [name, codec] of codecs) {
     if (codec === compression.NONE) continue;
     const stored = compress(codec, undefined, [bytes]);
-    assert.throws(() => decompress(codec, stored, { bytesMax: 99_999 }), InflatesTooFarError, name);
-    if (inflatesInSteps(codec)) continue;
-    const error = await new Promise((resolve) => inflateWork(codec as 1 | 4, stored, 99_999).start(resolve));
-    assert(error instanceof InflatesTooFarError, name);
+    assert.throws(() => decompress(codec, stored, { bytesMax: 99_999 }), DecompressedSizeError, name);
+    if (canDecompressIncrementally(codec)) continue;
+    const error = await new Promise((resolve) => decompressTask(codec as 1 | 4, stored, 99_999).start(resolve));
+    assert(error instanceof DecompressedSizeError, name);
   }
 });
 
@@ -230,9 +230,12 @@ test("lz4 and snappy detect output over a limit before decompression", () => {
     const limit = bytes.length + difference;
     fc.pre(limit >= 0);
     for (const codec of [compression.LZ4, compression.SNAPPY] as const) {
-      assert.strictEqual(inflatesBeyond(codec, compress(codec, undefined, [bytes]), limit), difference < 0);
+      assert.strictEqual(decompressedSizeExceeds(codec, compress(codec, undefined, [bytes]), limit), difference < 0);
     }
-    assert.strictEqual(inflatesBeyond(compression.SNAPPY, native.snappyCompressBlock(bytes), limit), difference < 0);
+    assert.strictEqual(
+      decompressedSizeExceeds(compression.SNAPPY, native.snappyCompressBlock(bytes), limit),
+      difference < 0,
+    );
   });
   fc.assert(property, { numRuns: 200 });
 });

@@ -7,7 +7,7 @@
  * frame's content, and at most the caller's limit.
  */
 import type { BlockInflation } from "./block-inflation.ts";
-import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
+import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
 import { type BlockCursor, dataViewOf, type InflateInput, inflateLz4Block } from "./lz4-block.ts";
 import { XxHash32, xxHash32 } from "./xxhash32.ts";
 
@@ -185,7 +185,7 @@ function walkBlocks(bytes: Buffer, header: Lz4FrameHeader, bytesMax: number): { 
   let exactly = 0;
   forEachLz4Block(bytes, header, (start, blockEnd, isStored) => {
     exactly += isStored ? blockEnd - start : measureBlock(bytes, start, blockEnd, bytesMax - exactly);
-    if (exactly > bytesMax) throw inflatesTooFar("lz4", bytesMax);
+    if (exactly > bytesMax) throw decompressedSizeError("lz4", bytesMax);
   });
   return { end, outputBytesMax: exactly };
 }
@@ -194,7 +194,7 @@ function walkBlocks(bytes: Buffer, header: Lz4FrameHeader, bytesMax: number): { 
  * Returns whether the frame's content is larger than `limit`, judged by the lengths in its blocks; false if a block is
  * incomplete. Throws ProtocolError if the header is invalid.
  */
-export function isLz4ContentOver(bytes: Buffer, limit: number): boolean {
+export function lz4ContentExceeds(bytes: Buffer, limit: number): boolean {
   const header = readLz4Header(bytes);
   let total = 0;
   for (let at = header.blocksAt; bytes.length - at >= 4; ) {
@@ -235,7 +235,7 @@ const storedHeader = Buffer.from("04224d18604082", "hex");
 const storedBlockBytesMax = 64 * 1024;
 
 /** Returns a valid frame with `bytes` in uncompressed blocks, which any reader accepts. */
-export function storeLz4Frame(bytes: Buffer): Buffer {
+export function uncompressedLz4Frame(bytes: Buffer): Buffer {
   const parts: Buffer[] = [storedHeader];
   for (let at = 0; at < bytes.length; at += storedBlockBytesMax) {
     const block = bytes.subarray(at, at + storedBlockBytesMax);

@@ -4,11 +4,11 @@
 import assert from "node:assert";
 import { registerHooks } from "node:module";
 import { after, test } from "node:test";
-import { lz4CompressFrame, lz4FrameWork, snappyCompressBlock } from "#compression";
+import { lz4CompressFrame, lz4CompressTask, snappyCompressBlock } from "#compression";
 import { crc32c } from "#crc32c";
 import { crc32c as tableCrc32c } from "./crc32c-table.ts";
-import { storeLz4Frame } from "./lz4-frame.ts";
-import { storeSnappyBlock } from "./snappy-block.ts";
+import { uncompressedLz4Frame } from "./lz4-frame.ts";
+import { uncompressedSnappyBlock } from "./snappy-block.ts";
 
 const refused = new Set<string>();
 const hooks = registerHooks({
@@ -28,9 +28,9 @@ test("without the native module, CRC-32C uses the lookup table", () => {
 });
 
 test("without the native modules, snappy and lz4 store the content uncompressed", async () => {
-  assert.deepStrictEqual(snappyCompressBlock(bytes), storeSnappyBlock(bytes));
-  assert.deepStrictEqual(lz4CompressFrame(bytes), storeLz4Frame(bytes));
-  const frame = await new Promise((resolve) => lz4FrameWork(bytes).start((_, result) => resolve(result)));
-  assert.deepStrictEqual(frame, storeLz4Frame(bytes));
+  assert.deepStrictEqual(snappyCompressBlock(bytes), uncompressedSnappyBlock(bytes));
+  assert.deepStrictEqual(lz4CompressFrame(bytes), uncompressedLz4Frame(bytes));
+  const frame = await new Promise((resolve) => lz4CompressTask(bytes).start((_, result) => resolve(result)));
+  assert.deepStrictEqual(frame, uncompressedLz4Frame(bytes));
   assert.deepStrictEqual([...refused].sort(), ["@node-rs/crc32", "lz4-napi", "snappy"]);
 });

@@ -10,7 +10,7 @@ import type { Int64 } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
 import { shortAscii, shortAsciiCharactersMax } from "../short-ascii.ts";
 import { compression, endOfBatch, recordBatch, recordBatchHeaderBytes, timestampType } from "./record-batch.ts";
-import { cursor, exactSumLimit, readVarint, readVarlong, readWideVarlong, wrappingSum } from "./varint.ts";
+import { cursor, readVarint, readVarlong, readWideVarlong, safeSumLimit, wrappingSum } from "./varint.ts";
 
 export interface RecordHeader {
   readonly key: string;
@@ -197,7 +197,7 @@ export function visitRecords(
   const logAppendTime = recordBatch.maxTimestamp(batch, batchAt);
   // If the base timestamp is not a small number, all timestamps are added with bigints.
   const plainBase =
-    typeof baseTimestamp === "number" && Math.abs(baseTimestamp) < exactSumLimit ? baseTimestamp : Number.NaN;
+    typeof baseTimestamp === "number" && Math.abs(baseTimestamp) < safeSumLimit ? baseTimestamp : Number.NaN;
   const view = new RecordView();
   view.bytes = bytes;
   let at = position.at;
@@ -220,7 +220,7 @@ export function visitRecords(
     }
     const sum = plainBase + delta;
     if (isLogAppendTime) view.timestamp = logAppendTime;
-    else if (sum < exactSumLimit && sum > -exactSumLimit) view.timestamp = sum;
+    else if (sum < safeSumLimit && sum > -safeSumLimit) view.timestamp = sum;
     else view.timestamp = wrappingSum(baseTimestamp, readWideVarlong(bytes, deltaAt));
     view.offsetDeltaStart = at;
     byte = bytes[at++] as number;

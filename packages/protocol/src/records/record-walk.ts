@@ -9,10 +9,10 @@
  */
 import type { Int64 } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
-import { InflatesTooFarError } from "./inflate-error.ts";
+import { DecompressedSizeError } from "./inflate-error.ts";
 import { compression, endOfBatch, recordBatch, recordBatchHeaderBytes, timestampType } from "./record-batch.ts";
 import { checkedRecordCount, inflateRecords, malformedRecord } from "./record-view.ts";
-import { cursor, exactSumLimit, readVarint, readVarlong, readWideVarlong, wrappingSum } from "./varint.ts";
+import { cursor, readVarint, readVarlong, readWideVarlong, safeSumLimit, wrappingSum } from "./varint.ts";
 
 export interface WalkOptions {
   /** A compressed batch that decompresses to more is rejected. */
@@ -21,7 +21,7 @@ export interface WalkOptions {
   readonly requireKeys: boolean;
 }
 
-export interface RecordWalk {
+export interface RecordValidationResult {
   readonly ok: boolean;
   /**
    * `compression`: the codec is unknown, or its data is malformed. `too-large`: the decompressed size exceeds the
@@ -71,8 +71,8 @@ function scratchLength(sizeInBytes: number): number {
 }
 
 /** Validates the batch at `at`. Does not check the CRC. The result is valid until the next call. */
-export function walkRecords(b: Buffer, at: number, options: WalkOptions): RecordWalk {
-  let kind: RecordWalk["error"] = "malformed";
+export function walkRecords(b: Buffer, at: number, options: WalkOptions): RecordValidationResult {
+  let kind: RecordValidationResult["error"] = "malformed";
   try {
     const end = endOfBatch(b, at);
     kind = "compression";
@@ -84,7 +84,7 @@ export function walkRecords(b: Buffer, at: number, options: WalkOptions): Record
     }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    wholeWalk.refuse(error instanceof InflatesTooFarError ? "too-large" : kind, error.message);
+    wholeWalk.refuse(error instanceof DecompressedSizeError ? "too-large" : kind, error.message);
     return wholeWalk.result;
   }
   wholeWalk.step(Number.POSITIVE_INFINITY);
@@ -101,7 +101,7 @@ const nothing: Buffer = Buffer.alloc(0);
  * steps.
  */
 export class RecordWalker {
-  readonly #walk: Mutable<RecordWalk> = {
+  readonly #walk: Mutable<RecordValidationResult> = {
     ok: true,
     error: undefined,
     message: "",
@@ -123,7 +123,7 @@ export class RecordWalker {
   #wide: WideTimestamps | undefined;
 
   /** Valid after the last step, until the next `begin`. */
-  get result(): RecordWalk {
+  get result(): RecordValidationResult {
     return this.#walk;
   }
 
@@ -155,7 +155,7 @@ export class RecordWalker {
   }
 
   /** Sets the result for a batch whose records cannot be read. */
-  refuse(error: RecordWalk["error"], message: string): void {
+  refuse(error: RecordValidationResult["error"], message: string): void {
     this.begin(nothing, 0, nothing, 0, 0, false);
     this.#fail(error, message, -1);
   }
@@ -167,7 +167,7 @@ export class RecordWalker {
     this.#wide = undefined;
   }
 
-  #fail(error: RecordWalk["error"], message: string, index: number): void {
+  #fail(error: RecordValidationResult["error"], message: string, index: number): void {
     this.#walk.ok = false;
     this.#walk.error = error;
     this.#walk.message = message;
@@ -198,7 +198,7 @@ export class RecordWalker {
     const count = checkedRecordCount(this.#batch, this.#batchAt, found.end - found.at);
     const base = recordBatch.baseTimestamp(this.#batch, this.#batchAt);
     this.#baseTimestamp = base;
-    this.#isPlainBase = typeof base === "number" && Math.abs(base) < exactSumLimit;
+    this.#isPlainBase = typeof base === "number" && Math.abs(base) < safeSumLimit;
     this.#walk.recordCount = count;
     found.count = count;
     found.noTimestampDelta = typeof base === "number" && this.#isPlainBase ? noTimestamp - base : Number.NaN;
@@ -315,7 +315,7 @@ function walkLengths(found: Findings, recordsMax: number): boolean {
     if (!(byte < 0x80)) {
       delta = readVarlong(bytes, at - 1, recordEnd);
       at = cursor.position;
-      if (!(delta < exactSumLimit && delta > -exactSumLimit)) hasWideDelta = true;
+      if (!(delta < safeSumLimit && delta > -safeSumLimit)) hasWideDelta = true;
     }
     if (delta !== noTimestampDelta) {
       if (delta > maxDelta) {

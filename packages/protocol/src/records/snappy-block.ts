@@ -63,7 +63,7 @@ export function inflateSnappyBlock(
 }
 
 /** Returns a valid block with `bytes` as a single literal, which any reader accepts. */
-export function storeSnappyBlock(bytes: Buffer): Buffer {
+export function uncompressedSnappyBlock(bytes: Buffer): Buffer {
   const head: number[] = [];
   for (let rest = bytes.length; ; rest = Math.floor(rest / 0x80)) {
     head.push(rest < 0x80 ? rest : (rest % 0x80) | 0x80);

@@ -7,7 +7,7 @@
  * against the maximum compression ratio.
  */
 import type { BlockInflation } from "./block-inflation.ts";
-import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
+import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
 import { type BlockCursor, dataViewOf, type InflateInput } from "./lz4-block.ts";
 import { inflateSnappyBlock } from "./snappy-block.ts";
 
@@ -69,7 +69,7 @@ export class SnappyInflation implements BlockInflation {
       const { at, end, base, limit } = this.#cursor;
       const length = limit - base;
       total += length;
-      if (total > bytesMax) throw inflatesTooFar("snappy", bytesMax);
+      if (total > bytesMax) throw decompressedSizeError("snappy", bytesMax);
       if (length > (end - at) * inflationMax)
         throw malformedCompressedData("snappy", "a block is too short for its decompressed size");
       this.#cursor.at = end;
@@ -117,7 +117,7 @@ export class SnappyInflation implements BlockInflation {
 }
 
 /** Returns whether the sum of the blocks' claimed sizes exceeds `limit`. Throws ProtocolError. */
-export function isSnappyContentOver(bytes: Buffer, limit: number): boolean {
+export function snappyContentExceeds(bytes: Buffer, limit: number): boolean {
   const cursor: BlockCursor = { at: 0, end: bytes.length, base: 0, to: 0, limit: 0 };
   if (!isFramed(bytes)) return uncompressedLength(bytes, cursor) > limit;
   let total = 0;

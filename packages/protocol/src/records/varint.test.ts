@@ -5,10 +5,10 @@ import fc from "fast-check";
 import { ProtocolError } from "../protocol-error.ts";
 import {
   cursor,
-  exactSumLimit,
   readVarint,
   readVarlong,
   readWideVarlong,
+  safeSumLimit,
   varintBytes,
   varlongBytes,
   wrappingDifference,
@@ -33,7 +33,7 @@ test("varints round-trip and have the computed size", () => {
 });
 
 test("varlongs round-trip, have the computed size, and are numbers where those are exact", () => {
-  const small = fc.maxSafeInteger().filter((value) => Math.abs(value) < exactSumLimit);
+  const small = fc.maxSafeInteger().filter((value) => Math.abs(value) < safeSumLimit);
   const property = fc.property(fc.oneof(int64, small), (value) => {
     const b = Buffer.alloc(12);
     const end = writeVarlong(b, 1, value);

@@ -12,7 +12,7 @@ import { ProtocolError } from "../protocol-error.ts";
 export const cursor = { position: 0 };
 
 /** The sum of a delta and a base below this limit is exact with numbers. */
-export const exactSumLimit = 2 ** 52;
+export const safeSumLimit = 2 ** 52;
 
 const varintBytesMax = 5;
 const varlongBytesMax = 10;
@@ -78,7 +78,7 @@ export function wrappingSum(base: Int64, delta: bigint): Int64 {
 export function wrappingDifference(value: Int64, base: Int64): Int64 {
   if (typeof value === "number" && typeof base === "number") {
     const difference = value - base;
-    if (difference > -exactSumLimit && difference < exactSumLimit) return difference;
+    if (difference > -safeSumLimit && difference < safeSumLimit) return difference;
   }
   return BigInt.asIntN(64, BigInt(value) - BigInt(base));
 }

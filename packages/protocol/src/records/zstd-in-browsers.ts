@@ -6,7 +6,7 @@
  * smaller, which changes nothing.
  */
 import { decompress } from "fzstd";
-import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
+import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
 import { frameAt } from "./zstd-frame.ts";
 
 const windowAt = 5;
@@ -23,13 +23,13 @@ export function zstdDecompress(bytes: Buffer, bytesMax: number, _expectedBytes?:
       throw malformedCompressedData("zstd", "the stream is truncated");
     const { claimedBytes = 0, blockBytesMax, end } = frame;
     if (claimedBytes > blockBytesMax) throw malformedCompressedData("zstd", "invalid frame size");
-    if (claimedBytes > left) throw inflatesTooFar("zstd", bytesMax);
+    if (claimedBytes > left) throw decompressedSizeError("zstd", bytesMax);
     if (blockBytesMax > 0) {
       const content = contentOf(withSmallWindow(bytes.subarray(at, end), blockBytesMax));
       if (frame.claimedBytes !== undefined && content.length !== claimedBytes)
         throw malformedCompressedData("zstd", "invalid frame size");
       left -= content.length;
-      if (left < 0) throw inflatesTooFar("zstd", bytesMax);
+      if (left < 0) throw decompressedSizeError("zstd", bytesMax);
       contents.push(content);
     }
     at = end;

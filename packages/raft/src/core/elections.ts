@@ -1,7 +1,14 @@
 /** Elections: granting votes and counting them. */
 import { lastVoters } from "./control-history.ts";
 import { becomeLeader } from "./leading.ts";
-import { becomeUnattached, buildStep, electionDeadline, isLocalVoter, transitionTo, votedKeyOf } from "./roles.ts";
+import {
+  becomeUnattached,
+  electionDeadline,
+  isLocalVoter,
+  stepWithPersistedElection,
+  transitionTo,
+  votedKeyOf,
+} from "./roles.ts";
 import {
   type Candidate,
   type Effect,
@@ -60,7 +67,8 @@ export function stepVoteResponse(
     ? { ...votes, granting: [...votes.granting, voterId] }
     : { ...votes, refusing: [...votes.refusing, voterId] };
   const next = { ...state, role: { ...role, votes: counted } };
-  if (isMajority(next, counted.granting)) return buildStep(state, (effects) => elected(next, effects, moment));
+  if (isMajority(next, counted.granting))
+    return stepWithPersistedElection(state, (effects) => elected(next, effects, moment));
   return unchangedStep(canStillWin(next, counted) ? next : { ...next, role: lost(next.role, state, moment) });
 }
 
@@ -84,7 +92,7 @@ export function stepVoteRequest(
   moment: StepContext,
 ): Step {
   const { candidate, epoch, isPreVote } = request;
-  return buildStep(state, (effects) => {
+  return stepWithPersistedElection(state, (effects) => {
     const current = epoch > state.epoch ? becomeUnattached(state, { epoch }, effects, moment) : state;
     const isGranted = epoch === current.epoch && grants(current, request);
     const votes = isGranted && !isPreVote && votedKeyOf(current) === undefined;
@@ -111,7 +119,7 @@ function grants(state: RaftState, request: Extract<Input, { type: "voteRequested
 }
 
 /** Returns the role if this replica can still win the election, else undefined. */
-export function candidacyOf(state: RaftState): Prospective | Candidate | undefined {
+export function activeCandidacyOf(state: RaftState): Prospective | Candidate | undefined {
   const { role } = state;
   if (role.name !== "prospective" && role.name !== "candidate") return undefined;
   return isLocalVoter(state) && canStillWin(state, role.votes) ? role : undefined;

@@ -18,7 +18,7 @@ import {
 import { endpointAt, isSameReplica, isVoter, type ReplicaKey } from "./voter-set.ts";
 
 /** Runs `build`. If it changed the election state, that is persisted before all other effects except log lines. */
-export function buildStep(before: RaftState, build: (effects: Effect[]) => RaftState): Step {
+export function stepWithPersistedElection(before: RaftState, build: (effects: Effect[]) => RaftState): Step {
   const effects: Effect[] = [];
   const state = build(effects);
   const election = electionOf(state);
@@ -111,7 +111,7 @@ export function voterEndpoint({ history, listenerName }: RaftState, voterId: num
 }
 
 /** Moves to a newer epoch; follows the leader if it is known. */
-export function stepEpochSeen(
+export function stepNewerEpoch(
   state: RaftState,
   { epoch, leaderId, leaderEndpoint }: Extract<Input, { type: "epochSeen" }>,
   moment: StepContext,
@@ -121,10 +121,10 @@ export function stepEpochSeen(
   const endpoint = leaderEndpoint ?? voterEndpoint(state, leaderId);
   if (isOther && endpoint !== undefined && (epoch > state.epoch || seeksLeader(state.role))) {
     const leader = { epoch, leaderId, leaderEndpoint: endpoint };
-    return buildStep(state, (effects) => becomeFollower(state, leader, effects, moment));
+    return stepWithPersistedElection(state, (effects) => becomeFollower(state, leader, effects, moment));
   }
   if (epoch === state.epoch) return unchangedStep(state);
-  return buildStep(state, (effects) => becomeUnattached(state, { epoch }, effects, moment));
+  return stepWithPersistedElection(state, (effects) => becomeUnattached(state, { epoch }, effects, moment));
 }
 
 function seeksLeader({ name }: Role): boolean {

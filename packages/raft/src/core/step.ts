@@ -29,11 +29,11 @@ import { stepFetchResponse, stepSnapshotInstalled, stepTruncated } from "./follo
 import { becomeLeader, resign, stepAppend, stepAppendControl, stepReplicaFetched, stepSynced } from "./leading.ts";
 import {
   becomeUnattached,
-  buildStep,
   electionDeadline,
   isLocalVoter,
   stepEpochEnded,
-  stepEpochSeen,
+  stepNewerEpoch,
+  stepWithPersistedElection,
   transitionTo,
   voterEndpoint,
   withControlRecords,
@@ -79,7 +79,7 @@ export function step(state: RaftState, input: Input, moment: StepContext): Step 
     case "snapshotTaken":
       return unchangedStep({ ...state, history: withoutEntriesBefore(state.history, input.endOffset) });
     case "resign":
-      return buildStep(state, (effects) => resign(state, effects, moment));
+      return stepWithPersistedElection(state, (effects) => resign(state, effects, moment));
     case "resignationAcknowledged":
       return stepResignationAcknowledged(state, input.voterId);
     case "voteRequested":
@@ -87,7 +87,7 @@ export function step(state: RaftState, input: Input, moment: StepContext): Step 
     case "voteAnswered":
       return stepVoteResponse(state, input, moment);
     case "epochSeen":
-      return stepEpochSeen(state, input, moment);
+      return stepNewerEpoch(state, input, moment);
     case "epochEnded":
       return stepEpochEnded(state, input, moment);
     case "replicaFetched":
@@ -121,7 +121,7 @@ export function nextDeadlineMs(state: RaftState): number {
 function stepTimePassed(state: RaftState, moment: StepContext): Step {
   if (nextDeadlineMs(state) > moment.monotonicMs) return unchangedStep(state);
   const { role } = state;
-  return buildStep(state, (effects) => {
+  return stepWithPersistedElection(state, (effects) => {
     switch (role.name) {
       case "leader":
         return resign(state, effects, moment);
@@ -148,7 +148,7 @@ function stepStart(state: RaftState, input: Extract<Input, { type: "start" }>, m
   const reason = reasonToRefuse(state, startsAs.epoch);
   if (reason !== undefined) return { state, effects: [{ type: "refuseStart", reason }] };
   const loaded = { ...state, endOffset: input.endOffset, lastEpoch: input.lastEpoch };
-  return buildStep(loaded, (effects) => {
+  return stepWithPersistedElection(loaded, (effects) => {
     const begun = transitionTo(loaded, startsAs, effects);
     const isAlone = lastVoters(state.history).length === 1 && isLocalVoter(state);
     if (!isAlone) {

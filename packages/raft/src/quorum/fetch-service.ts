@@ -12,8 +12,8 @@ import type { FetchSnapshotRequest } from "@samsa/protocol/messages/fetch-snapsh
 import { batchBytesMax } from "../batches.ts";
 import type { ReplicaKey } from "../core/voter-set.ts";
 import type { SnapshotId } from "../raft-client.ts";
-import { fetchedTopic, isMetadataPartition, metadataPartition, metadataTopic } from "./messages.ts";
-import { endOfEpoch, isOtherCluster, leaderError, leaderFields, type Replica } from "./replica.ts";
+import { fetchTopicIdentifier, isMetadataPartition, metadataPartition, metadataTopic } from "./messages.ts";
+import { endOfEpoch, isOtherCluster, leaderError, leaderResponseFields, type Replica } from "./replica.ts";
 
 const waitingFetchesMax = 10_000;
 const replicaStateVersion = 15;
@@ -74,7 +74,7 @@ export class FetchService {
       ? leaderError(this.#replica, partition.currentLeaderEpoch)
       : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const read = error === errorCode.NONE ? await this.#readSnapshot(request, partition) : { errorCode: error };
-    const { nodeEndpoints, ...currentLeader } = leaderFields(this.#replica.state);
+    const { nodeEndpoints, ...currentLeader } = leaderResponseFields(this.#replica.state);
     const responded = { index: partition.partition, currentLeader, ...read };
     return { topics: [{ name: topic.name, partitions: [responded] }], nodeEndpoints };
   }
@@ -163,7 +163,7 @@ export class FetchService {
 
   #respond({ error, records, diverging, snapshot }: Fetched, version: number) {
     const { state, log } = this.#replica;
-    const { nodeEndpoints, ...currentLeader } = leaderFields(state);
+    const { nodeEndpoints, ...currentLeader } = leaderResponseFields(state);
     const partition = {
       partitionIndex: metadataPartition,
       errorCode: error,
@@ -175,7 +175,7 @@ export class FetchService {
       records,
     };
     return {
-      responses: [{ ...fetchedTopic(version), partitions: [partition] }],
+      responses: [{ ...fetchTopicIdentifier(version), partitions: [partition] }],
       ...(version < leaderVersion ? {} : { nodeEndpoints }),
     };
   }

@@ -68,7 +68,7 @@ export function fetchMessage(state: RaftState, clusterId: string | null): Encoda
 }
 
 /** Returns the topic's name or id, whichever that version of Fetch uses. */
-export function fetchedTopic(version: number): { readonly topic?: string; readonly topicId?: string } {
+export function fetchTopicIdentifier(version: number): { readonly topic?: string; readonly topicId?: string } {
   return version < topicIdVersion ? { topic: metadataTopic } : { topicId: metadataTopicId };
 }
 

@@ -6,7 +6,7 @@ import type { Timer } from "@samsa/env";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { batchBytesMax } from "../batches.ts";
 import { lastKraftVersion, lastVoters } from "../core/control-history.ts";
-import { candidacyOf } from "../core/elections.ts";
+import { activeCandidacyOf } from "../core/elections.ts";
 import { progressOf } from "../core/leading.ts";
 import { isLocalVoter } from "../core/roles.ts";
 import type { RaftState } from "../core/state.ts";
@@ -137,7 +137,7 @@ export class PeerRequests {
         ...this.#correct(state, role.leaderEndpoint),
         ...this.#join(state, role.leaderEndpoint),
       ];
-    const standing = candidacyOf(state);
+    const standing = activeCandidacyOf(state);
     if (standing === undefined) return this.#findLeader(state);
     const { granting, refusing } = standing.votes;
     return this.#others(state)

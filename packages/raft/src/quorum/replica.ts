@@ -47,7 +47,7 @@ export function leaderEndpoints(state: RaftState): readonly Endpoint[] {
 /**
  * Returns the fields of a response that identify the leader. `nodeEndpoints` contains all listeners: see `withListenerEndpoint`.
  */
-export function leaderFields(state: RaftState) {
+export function leaderResponseFields(state: RaftState) {
   const { leaderId, leaderEpoch } = knownLeader(state);
   const nodeEndpoints = leaderEndpoints(state).map((endpoint) => ({ ...endpoint, nodeId: leaderId }));
   return { leaderId, leaderEpoch, nodeEndpoints };

@@ -5,7 +5,7 @@ import type { EndQuorumEpochRequest } from "@samsa/protocol/messages/end-quorum-
 import type { VoteRequest } from "@samsa/protocol/messages/vote-request";
 import { endpointAt, isSameReplica, type ReplicaKey } from "../core/voter-set.ts";
 import { isOnlyPartition, metadataPartition, metadataTopic } from "./messages.ts";
-import { isOtherCluster, leaderFields, type Replica } from "./replica.ts";
+import { isOtherCluster, leaderResponseFields, type Replica } from "./replica.ts";
 
 export class VoteHandler {
   readonly #replica: Replica;
@@ -104,7 +104,7 @@ export class VoteHandler {
   }
 
   #responded<Partition extends object>(partition: Partition) {
-    const { nodeEndpoints, ...leader } = leaderFields(this.#replica.state);
+    const { nodeEndpoints, ...leader } = leaderResponseFields(this.#replica.state);
     return {
       errorCode: errorCode.NONE,
       topics: [{ topicName: metadataTopic, partitions: [{ ...partition, ...leader }] }],

@@ -2,7 +2,7 @@
  * The requests to a registry. Temporary errors are retried, with the next server if there are several: lost
  * connections, overload, and servers that are about to elect a leader.
  */
-import { tlsReason } from "@samsa/client/internals";
+import { describeTlsError } from "@samsa/client/internals";
 import { Backoff, type HttpResponse, type Logger, messageOf, sleep, type World } from "@samsa/env";
 import { RegistryError } from "./registry-error.ts";
 import type { RegistrySettings } from "./registry-options.ts";
@@ -97,7 +97,7 @@ export class RegistryApi {
       });
     } catch (error) {
       const code = url.protocol === "https:" && Error.isError(error) && "code" in error ? String(error.code) : "";
-      const reason = tlsReason(code, url.host) ?? messageOf(error);
+      const reason = describeTlsError(code, url.host) ?? messageOf(error);
       throw new Error(`the schema registry at ${url.origin} does not respond: ${reason}`, { cause: error });
     }
   }

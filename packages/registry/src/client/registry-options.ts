@@ -2,10 +2,10 @@
 
 import { KafkaError } from "@samsa/client";
 import {
+  anyOfRules,
   atLeast,
   callback,
   checkOptions,
-  either,
   listOf,
   type OptionRules,
   object,
@@ -41,10 +41,12 @@ export interface RegistryOptions {
 const defaultPort = ":8081";
 
 const rules: OptionRules<RegistryOptions> = {
-  url: required(either('the address of a registry, as "http://localhost:8081", or a list of them', text, listOf(text))),
+  url: required(
+    anyOfRules('the address of a registry, as "http://localhost:8081", or a list of them', text, listOf(text)),
+  ),
   username: text,
   password: secretText,
-  token: { ...either("a string or a function", text, callback), isSecret: true },
+  token: { ...anyOfRules("a string or a function", text, callback), isSecret: true },
   headers: object,
   tls: object,
   timeoutMs: atLeast(0),

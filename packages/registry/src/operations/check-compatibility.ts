@@ -8,19 +8,19 @@ import type { CompatibilityLevel } from "./settings.ts";
 /** The maximum number of reasons in one message. */
 const shownMax = 5;
 
-export interface VersionProblem extends Incompatibility {
+export interface VersionIncompatibility extends Incompatibility {
   readonly version: number;
   /** Which of the two schemas is used for reading. */
   readonly reader: "new" | "old";
 }
 
 /** `versions`: those that are not deleted, in ascending order. Only transitive levels use more than the last one. */
-export function problemsOf(
+export function findIncompatibilities(
   schema: ParsedSchema,
   versions: readonly SchemaVersion[],
   level: CompatibilityLevel,
   known: KnownSchemas,
-): VersionProblem[] {
+): VersionIncompatibility[] {
   if (level === "NONE") return [];
   const compared = level.endsWith("_TRANSITIVE") ? versions.toReversed() : versions.slice(-1);
   const [direction] = level.split("_");
@@ -41,7 +41,7 @@ function parsedOr(
   known: KnownSchemas,
   identified: SchemaVersion["identified"],
   version: number,
-): ParsedSchema | VersionProblem {
+): ParsedSchema | VersionIncompatibility {
   try {
     return known.parsed(identified);
   } catch (error) {
@@ -51,7 +51,7 @@ function parsedOr(
   }
 }
 
-export function problemText({ version, reader, rule, path, message, hint }: VersionProblem): string {
+export function incompatibilityText({ version, reader, rule, path, message, hint }: VersionIncompatibility): string {
   const prefix = path === "" ? "" : `${path}: `;
   const old = `version ${version}`;
   const [read, written] = reader === "new" ? ["new schema", old] : [old, "new schema"];
@@ -61,9 +61,9 @@ export function problemText({ version, reader, rule, path, message, hint }: Vers
 export function incompatibleSchemaError(
   subject: string,
   level: CompatibilityLevel,
-  problems: readonly VersionProblem[],
+  problems: readonly VersionIncompatibility[],
 ): RegistryError {
-  const shown = problems.slice(0, shownMax).map(problemText);
+  const shown = problems.slice(0, shownMax).map(incompatibilityText);
   const more = problems.length > shownMax ? [`and ${problems.length - shownMax} more`] : [];
   return new RegistryError(
     409,

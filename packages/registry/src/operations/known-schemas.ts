@@ -4,7 +4,7 @@ import { RegistryError } from "../registry-error.ts";
 import { InvalidSchema, type ParsedSchema, parseSchema } from "../schemas/index.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import { guidOf } from "../state/schema-guid.ts";
-import type { IdentifiedSchema, SchemaContent } from "../state/stored-schema.ts";
+import type { SchemaContent, SchemaWithId } from "../state/stored-schema.ts";
 import { dependenciesOf } from "./references.ts";
 
 /** The maximum number of parsed schemas in the cache. */
@@ -13,7 +13,7 @@ const parsedMax = 500;
 export class KnownSchemas {
   readonly #state: RegistryState;
   /** In order of their last use. */
-  readonly #parsed = new BoundedMap<IdentifiedSchema, ParsedSchema>(parsedMax);
+  readonly #parsed = new BoundedMap<SchemaWithId, ParsedSchema>(parsedMax);
 
   constructor(state: RegistryState) {
     this.#state = state;
@@ -36,7 +36,7 @@ export class KnownSchemas {
   }
 
   /** Returns a stored schema in the form in which schemas are compared. Throws InvalidSchema. */
-  parsed(stored: IdentifiedSchema): ParsedSchema {
+  parsed(stored: SchemaWithId): ParsedSchema {
     const known = this.#parsed.get(stored);
     this.#parsed.delete(stored);
     const { schemaType, schema, references } = stored.content;
@@ -51,7 +51,7 @@ export class KnownSchemas {
   }
 
   /** Returns the schema with this content in the context; undefined if there is none. */
-  find(context: string, content: SchemaContent): IdentifiedSchema | undefined {
+  find(context: string, content: SchemaContent): SchemaWithId | undefined {
     const contentId = guidOf(content);
     const found = this.#state.schemaOfContent(context, contentId);
     if (found !== undefined) return found;

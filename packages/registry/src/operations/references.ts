@@ -2,7 +2,7 @@
 import { RegistryError } from "../registry-error.ts";
 import type { SchemaReference } from "../schemas/index.ts";
 import type { RegistryState } from "../state/registry-state.ts";
-import type { IdentifiedSchema, SchemaVersion } from "../state/stored-schema.ts";
+import type { SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
 import { joinSubject, splitSubject, storedSubject } from "../state/subject-name.ts";
 
 /** The maximum number of direct and indirect references. */
@@ -63,9 +63,9 @@ export function referrersOf(
   state: RegistryState,
   versions: readonly SchemaVersion[],
   { areDeletedCounted }: { readonly areDeletedCounted: boolean },
-): IdentifiedSchema[] {
+): SchemaWithId[] {
   const requested = new Set(versions.map(({ subject, version }) => `${version} ${subject}`));
-  const found: IdentifiedSchema[] = [];
+  const found: SchemaWithId[] = [];
   for (const context of state.contexts)
     for (const schema of state.schemasOf(context)) {
       const { references } = schema.content;

@@ -5,9 +5,9 @@ import type { SchemaReference, SchemaType } from "../schemas/index.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import { guidOf } from "../state/schema-guid.ts";
 import { schemaValueText } from "../state/schema-value.ts";
-import type { IdentifiedSchema, SchemaContent, SchemaVersion } from "../state/stored-schema.ts";
+import type { SchemaContent, SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
 import { splitSubject } from "../state/subject-name.ts";
-import { incompatibleSchemaError, problemsOf } from "./check-compatibility.ts";
+import { findIncompatibilities, incompatibleSchemaError } from "./check-compatibility.ts";
 import type { KnownSchemas } from "./known-schemas.ts";
 import type { OperationResult } from "./operation-result.ts";
 import { resolveReferences } from "./references.ts";
@@ -25,7 +25,7 @@ export interface RegisteredSchema {
   readonly guid: string;
 }
 
-export interface RegistryParts {
+export interface RegistryContext {
   readonly state: RegistryState;
   readonly known: KnownSchemas;
 }
@@ -43,7 +43,7 @@ const numberMax = 2 ** 31 - 1;
 
 /** Throws RegistryError if the schema is invalid, incompatible, or must not be written. */
 export function registerSchema(
-  { state, known }: RegistryParts,
+  { state, known }: RegistryContext,
   subject: string,
   request: SchemaRequest,
   { normalize }: NormalizeOptions,
@@ -51,7 +51,7 @@ export function registerSchema(
   requireSubject(subject);
   const mode = requireWritable(state, subject);
   const config = configFor(state, subject);
-  const { content } = readContent({ state, known }, subject, request, {
+  const { content } = toStoredContent({ state, known }, subject, request, {
     normalize: normalize || config.normalize,
     isStored: true,
   });
@@ -64,7 +64,7 @@ export function registerSchema(
   if (same !== undefined) return { records: [], result: registered(same) };
   const { context } = splitSubject(subject);
   const parsed = known.parse(context, { ...request, references: content.references }, { isStored: false });
-  const problems = problemsOf(parsed, valid, config.level, known);
+  const problems = findIncompatibilities(parsed, valid, config.level, known);
   if (problems.length > 0) throw incompatibleSchemaError(subject, config.level, problems);
   const identified = known.find(context, content);
   const id = identified?.id ?? state.highestId(context) + 1;
@@ -73,7 +73,7 @@ export function registerSchema(
 
 /** Returns the version with this schema. `isDeletedFound`: also a deleted one. Throws if there is none. */
 export function lookUpSchema(
-  parts: RegistryParts,
+  parts: RegistryContext,
   subject: string,
   request: SchemaRequest,
   { normalize, isDeletedFound }: NormalizeOptions & { readonly isDeletedFound: boolean },
@@ -81,7 +81,7 @@ export function lookUpSchema(
   const { state, known } = parts;
   const versions = state.versionsOf(subject).filter(({ isDeleted }) => isDeletedFound || !isDeleted);
   if (versions.length === 0) throw new RegistryError(40401, `Subject '${subject}' not found.`);
-  const { content } = readContent(parts, subject, request, {
+  const { content } = toStoredContent(parts, subject, request, {
     normalize: normalize || configFor(state, subject).normalize,
     isStored: true,
   });
@@ -91,8 +91,8 @@ export function lookUpSchema(
 }
 
 /** Returns the content in the form in which it is stored. `isStored` allows what only older registries accepted. */
-export function readContent(
-  { state, known }: RegistryParts,
+export function toStoredContent(
+  { state, known }: RegistryContext,
   subject: string,
   { schemaType, schema, references: given, metadata, ruleSet }: SchemaContent,
   { normalize, isStored = false }: NormalizeOptions & { readonly isStored?: boolean },
@@ -124,7 +124,7 @@ function versionWith(
 }
 
 function importSchema(
-  { state, known }: RegistryParts,
+  { state, known }: RegistryContext,
   subject: string,
   request: SchemaRequest,
 ): OperationResult<RegisteredSchema> {
@@ -150,7 +150,7 @@ interface NewVersion {
   readonly id: number;
   readonly content: SchemaContent;
   /** The same schema under another subject. */
-  readonly identified: IdentifiedSchema | undefined;
+  readonly identified: SchemaWithId | undefined;
 }
 
 function store(

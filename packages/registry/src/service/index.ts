@@ -1,13 +1,17 @@
-export { incompatibleSchemaError, problemsOf, problemText } from "../operations/check-compatibility.ts";
+export {
+  findIncompatibilities,
+  incompatibilityText,
+  incompatibleSchemaError,
+} from "../operations/check-compatibility.ts";
 export { type DeleteOptions, deleteSubject, deleteVersion } from "../operations/delete-schemas.ts";
 export { referrersOf } from "../operations/references.ts";
 export {
   lookUpSchema,
-  type RegistryParts,
-  readContent,
+  type RegistryContext,
   registerSchema,
   requireSubject,
   type SchemaRequest,
+  toStoredContent,
 } from "../operations/register-schema.ts";
 export {
   type CompatibilityLevel,
@@ -26,7 +30,7 @@ export {
 } from "../operations/settings.ts";
 export type { JsonObject } from "../records/stored-record.ts";
 export { RegistryError } from "../registry-error.ts";
-export type { IdentifiedSchema, SchemaVersion } from "../state/stored-schema.ts";
+export type { SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
 export { defaultContext, joinSubject, splitSubject, storedSubject } from "../state/subject-name.ts";
 export { type OpenRegistryOptions, openRegistry } from "./open-registry.ts";
 export { type RegistryAddress, urlOf } from "./primary-election.ts";

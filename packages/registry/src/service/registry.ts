@@ -6,7 +6,7 @@ import { KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 import { KnownSchemas } from "../operations/known-schemas.ts";
 import type { OperationResult } from "../operations/operation-result.ts";
-import type { RegistryParts } from "../operations/register-schema.ts";
+import type { RegistryContext } from "../operations/register-schema.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryLog } from "../storage/registry-log.ts";
 import type { PrimaryElection, RegistryAddress } from "./primary-election.ts";
@@ -39,7 +39,7 @@ export interface RegistryOptions {
 
 export class Registry {
   readonly #options: RegistryOptions;
-  #parts: RegistryParts;
+  #parts: RegistryContext;
   #election: PrimaryElection | undefined;
   #last: Promise<unknown> = Promise.resolve();
   #waiting = 0;
@@ -50,7 +50,7 @@ export class Registry {
   }
 
   /** The state for reading. It changes with later records. */
-  get parts(): RegistryParts {
+  get parts(): RegistryContext {
     if (this.#parts.state !== this.#options.log.state) this.#parts = partsOf(this.#options.log);
     return this.#parts;
   }
@@ -75,7 +75,7 @@ export class Registry {
    * done, and again if another registry has written in between. Rejects with NotPrimaryError if this registry may not
    * write.
    */
-  async change<Result>(decide: (parts: RegistryParts) => OperationResult<Result>): Promise<Result> {
+  async change<Result>(decide: (parts: RegistryContext) => OperationResult<Result>): Promise<Result> {
     if (this.#waiting >= waitingMax) throw new RegistryError(503, "Too many writes are pending. Retry later.");
     this.#waiting++;
     const execution = this.#last.then(() => this.#execute(decide));
@@ -95,7 +95,7 @@ export class Registry {
     await close();
   }
 
-  async #execute<Result>(decide: (parts: RegistryParts) => OperationResult<Result>): Promise<Result> {
+  async #execute<Result>(decide: (parts: RegistryContext) => OperationResult<Result>): Promise<Result> {
     const { log } = this.#options;
     for (let tries = 1; ; tries++) {
       await this.#requirePrimary();
@@ -121,7 +121,7 @@ export class Registry {
   }
 }
 
-function partsOf({ state }: RegistryLog): RegistryParts {
+function partsOf({ state }: RegistryLog): RegistryContext {
   return { state, known: new KnownSchemas(state) };
 }
 

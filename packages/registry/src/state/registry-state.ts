@@ -5,13 +5,13 @@
  */
 import { keyText, type RecordKey, readKey } from "../records/record-key.ts";
 import { deletionOf, type JsonObject, type StoredRecord } from "../records/stored-record.ts";
-import { KeySpellings } from "./key-spellings.ts";
+import { AlternativeKeyEncodings } from "./alternative-key-encodings.ts";
 import { guidOf } from "./schema-guid.ts";
 import { readSchemaValue, type SchemaValue } from "./schema-value.ts";
-import type { IdentifiedSchema, SchemaVersion } from "./stored-schema.ts";
+import type { SchemaVersion, SchemaWithId } from "./stored-schema.ts";
 import { defaultContext, splitSubject, storedSubject } from "./subject-name.ts";
 
-interface Identified extends IdentifiedSchema {
+interface Identified extends SchemaWithId {
   readonly versions: Set<SchemaVersion>;
 }
 
@@ -39,9 +39,9 @@ export class RegistryState {
   readonly #contexts = new Map<string, Context>([[defaultContext, newContext()]]);
   readonly #configs = new Map<string, JsonObject>();
   readonly #modes = new Map<string, string>();
-  readonly #spellings = new KeySpellings();
+  readonly #spellings = new AlternativeKeyEncodings();
   /** Schemas that other registries have written, perhaps with a different text. Removed when they have been parsed. */
-  readonly foreignSchemas: Set<IdentifiedSchema> = new Set();
+  readonly foreignSchemas: Set<SchemaWithId> = new Set();
   #schemaCount = 0;
 
   /** The number of versions of all subjects. */
@@ -67,21 +67,21 @@ export class RegistryState {
     return this.#subjects.get(subject)?.get(version);
   }
 
-  schema(context: string, id: number): IdentifiedSchema | undefined {
+  schema(context: string, id: number): SchemaWithId | undefined {
     return this.#contexts.get(context)?.ids.get(id);
   }
 
-  schemasOf(context: string): Iterable<IdentifiedSchema> {
+  schemasOf(context: string): Iterable<SchemaWithId> {
     return this.#contexts.get(context)?.ids.values() ?? [];
   }
 
   /** `contentId`: the result of `guidOf` for the content. */
-  schemaOfContent(context: string, contentId: string): IdentifiedSchema | undefined {
+  schemaOfContent(context: string, contentId: string): SchemaWithId | undefined {
     return find(this.#context(context), contentId);
   }
 
   /** Registers another text with the same meaning, so that the schema is found by it too. */
-  alsoKnownAs({ context, id }: IdentifiedSchema, contentId: string): void {
+  alsoKnownAs({ context, id }: SchemaWithId, contentId: string): void {
     const contextState = this.#context(context);
     const schema = contextState.ids.get(id);
     if (schema !== undefined && find(contextState, contentId) === undefined)
@@ -89,7 +89,7 @@ export class RegistryState {
   }
 
   /** Returns all schemas with this GUID, which is the same in all contexts. */
-  schemasWithGuid(guid: string): IdentifiedSchema[] {
+  schemasWithGuid(guid: string): SchemaWithId[] {
     return [...this.#contexts.values()].flatMap(({ ids }) => [...ids.values()].filter((each) => each.guid === guid));
   }
 

@@ -12,7 +12,7 @@ export interface SchemaContent {
 }
 
 /** An id, with all versions of subjects that use it. */
-export interface IdentifiedSchema {
+export interface SchemaWithId {
   readonly context: string;
   readonly id: number;
   /** Depends only on the content. Newer clients write it into headers instead of the id. */
@@ -25,7 +25,7 @@ export interface SchemaVersion {
   /** Includes the context. */
   readonly subject: string;
   readonly version: number;
-  readonly identified: IdentifiedSchema;
+  readonly identified: SchemaWithId;
   /** A soft deletion: the version is ignored by new registrations, but consumers of old records still find its id. */
   readonly isDeleted: boolean;
 }

@@ -54,7 +54,7 @@ export interface AnnotatedField extends Field {
 export const inlineJson: AnnotatedType = { kind: "json", encoding: "inline" };
 
 /** The fields of the entries of a map with the encoding `entries`. */
-export function entryOf({ keys, values, areValuesRequired }: AnnotatedMap): AnnotatedStruct {
+export function mapEntryFieldsOf({ keys, values, areValuesRequired }: AnnotatedMap): AnnotatedStruct {
   return {
     kind: "struct",
     fields: [
@@ -64,7 +64,7 @@ export function entryOf({ keys, values, areValuesRequired }: AnnotatedMap): Anno
   };
 }
 
-/** The opposite of `entryOf`. Undefined if the type has other fields than `key` and `value`. */
+/** The opposite of `mapEntryFieldsOf`. Undefined if the type has other fields than `key` and `value`. */
 export function mapOfEntries(entry: AnnotatedType): AnnotatedMap | undefined {
   if (entry.kind !== "struct" || entry.fields.length !== 2) return undefined;
   const [key, value] = ["key", "value"].map((name) => entry.fields.find((field) => field.name === name));

@@ -1,9 +1,9 @@
 /** The type of an Avro schema. */
 import type { TimeDigits } from "@samsa/values";
 import { type AvroType, type Field, fullName, isNamed, type UnionType } from "../schemas/avro/avro-type.ts";
-import { branchName, defaultValue, isWrapped } from "../schemas/avro/plain-values.ts";
+import { branchName, defaultValue, isUnionWrapped } from "../schemas/avro/plain-values.ts";
 import { type AnnotatedField, type AnnotatedType, inlineJson, mapOfEntries } from "./annotated-type.ts";
-import { applyAnnotations, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
+import { applyAnnotations, connectAnnotationsIn, decimalOf, toSafeInteger } from "./connect-annotations.ts";
 import { TypeGraph } from "./type-graph.ts";
 
 type Graph = TypeGraph<AvroType>;
@@ -96,7 +96,7 @@ function unionOf(union: UnionType, graph: Graph): AnnotatedType {
       type: typeOfAvro(type, graph),
     })),
   );
-  return { kind: "union", branches, encoding: isWrapped(union) ? "named" : undefined };
+  return { kind: "union", branches, encoding: isUnionWrapped(union) ? "named" : undefined };
 }
 
 const digitsByUnit: Readonly<Record<string, TimeDigits>> = { millis: 3, micros: 6, nanos: 9 };
@@ -111,7 +111,7 @@ function logicalTypeOf(type: SingleType): AnnotatedType | undefined {
   if (logicalType === "uuid" && type.kind === "string") return { kind: "uuid" };
   if (logicalType === "uuid" && size === uuidBytes) return { kind: "uuid", encoding: "bytes" };
   if (logicalType === "decimal" && (type.kind === "bytes" || type.kind === "fixed")) {
-    const decimal = decimalOf(integerIn(type.properties.precision), integerIn(type.properties.scale));
+    const decimal = decimalOf(toSafeInteger(type.properties.precision), toSafeInteger(type.properties.scale));
     return decimal && { ...decimal, encoding: "bytes", ...(size === undefined ? {} : { size }) };
   }
   if (type.kind !== "int" && type.kind !== "long") return undefined;

@@ -7,7 +7,7 @@ export function connectAnnotationsIn(properties: Readonly<Record<string, unknown
   const { "connect.name": name, "connect.parameters": parameters, "connect.type": type } = properties;
   return {
     name: typeof name === "string" ? name : undefined,
-    version: integerIn(properties["connect.version"]),
+    version: toSafeInteger(properties["connect.version"]),
     parameters: isJsonObject(parameters)
       ? Object.fromEntries(Object.entries(parameters).map(([key, value]) => [key, textOf(value)]))
       : undefined,
@@ -18,7 +18,7 @@ export function connectAnnotationsIn(properties: Readonly<Record<string, unknown
 const textOf = (value: unknown): string => (typeof value === "string" ? value : JSON.stringify(value));
 
 /** Undefined unless the value is a safe integer, as a number or as text. */
-export function integerIn(value: unknown): number | undefined {
+export function toSafeInteger(value: unknown): number | undefined {
   const text = isJsonNumber(value) ? value.rawJSON : typeof value === "object" ? "" : String(value);
   return /^-?\d{1,15}$/.test(text) ? Number(text) : undefined;
 }

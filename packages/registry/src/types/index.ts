@@ -10,7 +10,7 @@ import { typeOfMessage } from "./protobuf-types.ts";
 
 export type { AnnotatedField, AnnotatedType } from "./annotated-type.ts";
 export { omitNulls } from "./omit-nulls.ts";
-export { plainName } from "./text/names.ts";
+export { sanitizeName } from "./text/names.ts";
 export { schemaText } from "./text/schema-text.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** The type of a JSON Schema. Keywords that only restrict values are ignored. */
 import { isSchemaObject, type JsonDocuments, type JsonSchemaObject } from "../schemas/json/json-documents.ts";
 import { type AnnotatedField, type AnnotatedType, inlineJson, mapOfEntries } from "./annotated-type.ts";
-import { applyAnnotations, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
+import { applyAnnotations, connectAnnotationsIn, decimalOf, toSafeInteger } from "./connect-annotations.ts";
 import { TypeGraph } from "./type-graph.ts";
 
 const formats: ReadonlyMap<unknown, AnnotatedType> = new Map<string, AnnotatedType>([
@@ -207,13 +207,13 @@ function jsonNameOf(type: AnnotatedType): string {
 
 function decimalIn(schema: JsonSchemaObject, name: "number" | "string"): AnnotatedType {
   const { parameters = {} } = connectAnnotationsIn(schema);
-  const precision = integerIn(parameters["connect.decimal.precision"]) ?? defaultPrecision;
-  const decimal = decimalOf(precision, integerIn(parameters.scale));
+  const precision = toSafeInteger(parameters["connect.decimal.precision"]) ?? defaultPrecision;
+  const decimal = decimalOf(precision, toSafeInteger(parameters.scale));
   return decimal === undefined ? inlineJson : { ...decimal, encoding: name === "number" ? "number" : "bytes" };
 }
 
 /** Restores the order of the fields in Connect, because not all programs keep the order of JSON properties. */
 function byConnectIndex([, one]: [string, unknown], [, other]: [string, unknown]): number {
-  const indexOf = (schema: unknown) => (isSchemaObject(schema) ? (integerIn(schema["connect.index"]) ?? 0) : 0);
+  const indexOf = (schema: unknown) => (isSchemaObject(schema) ? (toSafeInteger(schema["connect.index"]) ?? 0) : 0);
   return indexOf(one) - indexOf(other);
 }

@@ -9,7 +9,7 @@ import {
   inlineJson,
   mapOfEntries,
 } from "./annotated-type.ts";
-import { applyAnnotations, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
+import { applyAnnotations, connectAnnotationsIn, decimalOf, toSafeInteger } from "./connect-annotations.ts";
 import { TypeGraph } from "./type-graph.ts";
 
 type Graph = TypeGraph<Type>;
@@ -97,8 +97,11 @@ function singleTypeOf(field: Field, graph: Graph): AnnotatedType {
       annotationsOf(meta),
     );
   if (resolvedType.fullName === ".confluent.type.Decimal") {
-    const scale = integerIn(meta.scale);
-    const decimal = decimalOf(integerIn(meta.precision) ?? (scale === undefined ? undefined : defaultPrecision), scale);
+    const scale = toSafeInteger(meta.scale);
+    const decimal = decimalOf(
+      toSafeInteger(meta.precision) ?? (scale === undefined ? undefined : defaultPrecision),
+      scale,
+    );
     return { ...(decimal ?? { kind: "numeric" }), encoding: "message" };
   }
   const known = wellKnown[resolvedType.fullName];

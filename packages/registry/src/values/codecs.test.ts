@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { printJson } from "@samsa/values";
 import { parseSchema, type SchemaSource, type SchemaType } from "../schemas/index.ts";
-import { linearPattern } from "../schemas/json/index.ts";
+import { compileRe2Pattern } from "../schemas/json/index.ts";
 import { plainValue } from "../value-text.ts";
 import { avroDecoder, protobufDecoders, Slab, schemaWriterOf } from "./index.ts";
 import { textParser } from "./text-parser.ts";
@@ -195,7 +195,7 @@ test("a JSON Schema pattern run by the linear-time engine matches like a JavaScr
     .concat("^[^]$", "^[]$"))
     for (const text of texts)
       assert.equal(
-        linearPattern(pattern)?.test(text),
+        compileRe2Pattern(pattern)?.test(text),
         new RegExp(pattern, "u").test(text),
         `${pattern} ${JSON.stringify(text)}`,
       );

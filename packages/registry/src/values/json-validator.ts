@@ -6,7 +6,7 @@
 import { createContext, Script } from "node:vm";
 import type { Ajv, Options } from "ajv";
 import formats from "ajv-formats";
-import { createAjv, linearPattern, readSchema, validationMessage } from "../schemas/json/index.ts";
+import { compileRe2Pattern, createAjv, readSchema, validationMessage } from "../schemas/json/index.ts";
 import { isSchemaObject, type JsonSchema, valueKeywords } from "../schemas/json/json-documents.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 
@@ -34,7 +34,7 @@ function compile(source: SchemaSource, options: Options): Validate {
   let isBacktracking = false;
   let stepsLeft = 0;
   const regExp = (pattern: string) => {
-    const linear = linearPattern(pattern);
+    const linear = compileRe2Pattern(pattern);
     isBacktracking ||= linear === undefined;
     // The validator tells patterns apart by their text.
     return linear === undefined

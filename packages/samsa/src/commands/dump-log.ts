@@ -15,7 +15,7 @@ import {
   verifyPath,
 } from "@samsa/log/inspect";
 import { groupRecords, shareRecords, transactionRecords } from "@samsa/protocol/coordinator-records";
-import { coordinatorContents } from "../dump-log/coordinator-contents.ts";
+import { coordinatorRecordFormatter } from "../dump-log/coordinator-record-formatter.ts";
 import { checkpointSuffix, dumpBatches, type OffsetGaps } from "../dump-log/dump-batches.ts";
 import {
   dumpOffsetIndex,
@@ -24,11 +24,11 @@ import {
   type IndexMismatches,
   type TimeIndexErrors,
 } from "../dump-log/dump-indexes.ts";
-import { DumpError, type DumpTools, fileNameOf } from "../dump-log/dump-options.ts";
+import { type DumpContext, DumpError, fileNameOf } from "../dump-log/dump-options.ts";
 import { dumpProducerSnapshot } from "../dump-log/dump-producers.ts";
+import { formatRemoteLogRecord } from "../dump-log/format-remote-log-record.ts";
 import { LineWriter } from "../dump-log/line-writer.ts";
-import { type ContentsDecoder, metadataContents, plainContents } from "../dump-log/record-contents.ts";
-import { remoteLogContents } from "../dump-log/remote-log-contents.ts";
+import { formatMetadataRecord, formatPlainRecord, type RecordFormatter } from "../dump-log/record-contents.ts";
 import { reportLines } from "../dump-log/verify-report.ts";
 
 export interface DumpLogOptions {
@@ -93,8 +93,8 @@ export async function dumpLog(options: DumpLogOptions): Promise<number> {
   refuseUnbuilt(options);
   const writer = new LineWriter();
   const decodeContents = decoderOf(options);
-  const printsRecords = options.printDataLog === true || decodeContents !== plainContents;
-  const tools: DumpTools = {
+  const printsRecords = options.printDataLog === true || decodeContents !== formatPlainRecord;
+  const tools: DumpContext = {
     files: createRealWorld({ logger: silentLogger }).files,
     pool: newPool(),
     print: (line) => writer.line(line),
@@ -124,13 +124,13 @@ export async function dumpLog(options: DumpLogOptions): Promise<number> {
 }
 
 /** If several decoders are requested, the first one in Kafka's order is used. */
-function decoderOf(options: DumpLogOptions): ContentsDecoder {
-  if (options.offsetsDecoder === true) return coordinatorContents(groupRecords);
-  if (options.transactionLogDecoder === true) return coordinatorContents(transactionRecords);
-  if (options.clusterMetadataDecoder === true) return metadataContents;
-  if (options.remoteLogMetadataDecoder === true) return remoteLogContents;
-  if (options.shareGroupStateDecoder === true) return coordinatorContents(shareRecords);
-  return plainContents;
+function decoderOf(options: DumpLogOptions): RecordFormatter {
+  if (options.offsetsDecoder === true) return coordinatorRecordFormatter(groupRecords);
+  if (options.transactionLogDecoder === true) return coordinatorRecordFormatter(transactionRecords);
+  if (options.clusterMetadataDecoder === true) return formatMetadataRecord;
+  if (options.remoteLogMetadataDecoder === true) return formatRemoteLogRecord;
+  if (options.shareGroupStateDecoder === true) return coordinatorRecordFormatter(shareRecords);
+  return formatPlainRecord;
 }
 
 function refuseUnbuilt(options: DumpLogOptions): void {
@@ -140,7 +140,7 @@ function refuseUnbuilt(options: DumpLogOptions): void {
     );
 }
 
-async function dumpFile(given: string, tools: DumpTools, findings: Findings, writer: LineWriter): Promise<void> {
+async function dumpFile(given: string, tools: DumpContext, findings: Findings, writer: LineWriter): Promise<void> {
   // The path is printed as Java normalizes it.
   const shown = given.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");
   tools.print(`Dumping ${shown}`);

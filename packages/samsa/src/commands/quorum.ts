@@ -2,8 +2,8 @@
 import { define as defineQuorum } from "@samsa/commands/quorum";
 import type { Terminal } from "@samsa/commands/terminal";
 import type { Command } from "commander";
-import { voterOf } from "../storage/voter-of-file.ts";
+import { voterFromConfigFile } from "../storage/voter-of-file.ts";
 
 export function define(command: Command, terminal: Terminal): void {
-  defineQuorum(command, terminal, voterOf);
+  defineQuorum(command, terminal, voterFromConfigFile);
 }

@@ -6,7 +6,7 @@
 import { dirname, join, resolve } from "node:path";
 import { commandPrefix, StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger } from "@samsa/env";
-import { addressKeys, flagsOf, type ServerRequest, serverTable, tablesLocationKey } from "@samsa/servers";
+import { addressKeys, flagsOf, type RequestedServers, serverTable, tablesLocationKey } from "@samsa/servers";
 import { startNodeProcess } from "@samsa/servers/node-process";
 import { stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { Supervisor } from "@samsa/servers/supervisor";
@@ -29,7 +29,7 @@ function directoryFor(file: string | undefined): string {
 export async function runBrokers(
   file: string | undefined,
   options: StartOptions & { readonly brokers: number },
-  request: ServerRequest,
+  request: RequestedServers,
   logger: Logger,
 ): Promise<number> {
   if (options.fromEnvironment === true)
@@ -88,7 +88,7 @@ export async function runBrokers(
 }
 
 /** Only the first node has servers; they cover the whole cluster. Each node writes the tables whose topics it leads. */
-function serverArgs(id: number, request: ServerRequest, tablesLocation: string | undefined): readonly string[] {
+function serverArgs(id: number, request: RequestedServers, tablesLocation: string | undefined): readonly string[] {
   const isTablesFlag = id === firstNode && request.names.includes("tables");
   const location =
     tablesLocation === undefined || /^\w+:\/\//.test(tablesLocation) ? tablesLocation : resolve(tablesLocation);

@@ -6,10 +6,10 @@
 import { dirname, resolve } from "node:path";
 import type { Node } from "@samsa/broker";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
-import { shownAddress } from "@samsa/commands/terminal";
+import { formatAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
 import { auditLoggerName, type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
-import { metricsSettingsOf, NodeServers, requestOfOptions } from "@samsa/servers";
+import { metricsSettingsOf, NodeServers, requestedServersOf } from "@samsa/servers";
 import { idleRatioOfProcess } from "@samsa/servers/idle-ratio";
 import { type LogFormat, type LogLevel, type LogLines, logToOutput } from "@samsa/servers/log-lines";
 import { machineNameFor } from "@samsa/servers/machine-name";
@@ -26,7 +26,7 @@ import { explainFailures } from "../start/start-failure.ts";
 import { startSettings } from "../start/start-settings.ts";
 import { type PrepareOptions, prepareDirectories } from "../storage/prepare-directories.ts";
 
-/** The options for servers are read with `requestOfOptions`. */
+/** The options for servers are read with `requestedServersOf`. */
 export interface StartOptions {
   readonly override?: readonly string[];
   readonly fromEnvironment?: true;
@@ -53,7 +53,7 @@ export async function start(file: string | undefined, given: StartOptions): Prom
   const startedMs = performance.now();
   const logger = logToOutput(given.logLevel, given.logFormat);
   try {
-    const request = requestOfOptions(given);
+    const request = requestedServersOf(given);
     const options = withRemoteStorage({ ...given, override: [...request.overrides, ...(given.override ?? [])] });
     const run = { logger, startedMs, requested: request.names };
     const { brokers, join } = options;
@@ -119,7 +119,7 @@ async function runNode(
     return 0;
   }
   logger.info("Samsa is ready", {
-    ...Object.fromEntries(node.listeners.map(({ name, advertised }) => [name, shownAddress(advertised)])),
+    ...Object.fromEntries(node.listeners.map(({ name, advertised }) => [name, formatAddress(advertised)])),
     ...servers.urls,
     sinceProcessStartMs: Math.round(performance.now()),
     sinceCommandMs: Math.round(performance.now() - startedMs),
@@ -168,12 +168,12 @@ async function finishJoining(
   world: World,
   options: StartOptions & { readonly join: string; readonly file: string },
 ): Promise<void> {
-  const { joinControllers, logSingleReplicas } = await import("../start/join-cluster.ts");
+  const { joinControllers, logUnreplicatedTopics } = await import("../start/join-cluster.ts");
   const { join, file } = options;
   const cluster = { bootstrap: join, commandConfig: options.commandConfig };
   try {
     if (options.controller === true) await joinControllers(world, cluster, file);
-    await logSingleReplicas(world, cluster);
+    await logUnreplicatedTopics(world, cluster);
   } catch (error) {
     if (!isUserFacingError(error)) throw error;
     world.logger.warn(`Joining the cluster at ${join} is incomplete: ${error.message}`);

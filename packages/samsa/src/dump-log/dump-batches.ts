@@ -5,7 +5,7 @@
 import { bootstrapCheckpointName, logSuffix, scanFile } from "@samsa/log/inspect";
 import { ProtocolError } from "@samsa/protocol";
 import { batchLine, forEachRecordLine } from "./batch-text.ts";
-import { baseOffsetOf, DumpError, type DumpTools, fileNameOf, withFile } from "./dump-options.ts";
+import { baseOffsetOf, type DumpContext, DumpError, fileNameOf, withFile } from "./dump-options.ts";
 
 export const checkpointSuffix = ".checkpoint";
 
@@ -13,7 +13,7 @@ export const checkpointSuffix = ".checkpoint";
 export type OffsetGaps = Map<number, number>;
 
 /** Rejects with `DumpError`, `FileSystemError`. */
-export async function dumpBatches(path: string, tools: DumpTools): Promise<OffsetGaps> {
+export async function dumpBatches(path: string, tools: DumpContext): Promise<OffsetGaps> {
   const { files, pool, options, print } = tools;
   print(titleOf(path));
   const gaps: OffsetGaps = new Map();

@@ -14,8 +14,8 @@ import type { Int64 } from "@samsa/protocol";
 import { forEachRecord, readMessageSet, recordBatch } from "@samsa/protocol/records";
 import {
   baseOffsetOf,
+  type DumpContext,
   DumpError,
-  type DumpTools,
   inflatedBytesMax,
   siblingSegmentFile,
   withFile,
@@ -43,7 +43,7 @@ function isEnd(offset: number, baseOffset: number, index: number): boolean {
 }
 
 /** Rejects with `DumpError`, `FileSystemError`. */
-export async function dumpOffsetIndex(path: string, tools: DumpTools): Promise<IndexMismatches> {
+export async function dumpOffsetIndex(path: string, tools: DumpContext): Promise<IndexMismatches> {
   const { files, options, print } = tools;
   const baseOffset = baseOffsetOf(path);
   const mismatches: IndexMismatches = new Map();
@@ -72,7 +72,7 @@ export async function dumpOffsetIndex(path: string, tools: DumpTools): Promise<I
 }
 
 async function firstLastOffset(
-  { pool }: DumpTools,
+  { pool }: DumpContext,
   log: Parameters<typeof scanFile>[1],
   range: { readonly from: number; readonly to: number },
 ): Promise<number | undefined> {
@@ -97,7 +97,7 @@ export interface TimeIndexErrors {
 }
 
 /** Rejects with `DumpError`, `FileSystemError`. */
-export async function dumpTimeIndex(path: string, tools: DumpTools): Promise<TimeIndexErrors> {
+export async function dumpTimeIndex(path: string, tools: DumpContext): Promise<TimeIndexErrors> {
   const { files, options, print } = tools;
   const baseOffset = baseOffsetOf(path);
   const errors: TimeIndexErrors = { mismatched: [], outOfOrder: [], notFound: [] };
@@ -149,7 +149,7 @@ function isTimeIndexSane(entries: readonly TimeEntry[], baseOffset: number): boo
 
 /** Returns the first batch whose last offset is at or above `offset`, with the largest timestamp of its records. */
 async function batchEndingAt(
-  { pool }: DumpTools,
+  { pool }: DumpContext,
   log: Parameters<typeof scanFile>[1],
   range: { readonly from: number; readonly to: number },
   offset: number,
@@ -177,7 +177,7 @@ function maxTimestampOf(b: Buffer, at: number): Int64 {
   return max;
 }
 
-export async function dumpTransactionIndex(path: string, { files, print }: DumpTools): Promise<void> {
+export async function dumpTransactionIndex(path: string, { files, print }: DumpContext): Promise<void> {
   const content = await files.readWhole(path);
   for (let at = 0; at + transactionIndexEntryBytes <= content.length; at += transactionIndexEntryBytes) {
     const [producerId, firstOffset, lastOffset, lastStableOffset] = [2, 10, 18, 26].map((from) =>

@@ -1,12 +1,12 @@
 /** The options and services shared by the dumps of all file types, and the error that ends a dump. */
 import type { BufferPool, File, FileSystem } from "@samsa/env";
-import type { ContentsDecoder } from "./record-contents.ts";
+import type { RecordFormatter } from "./record-contents.ts";
 
 export interface DumpOptions {
   readonly printsRecords: boolean;
   readonly isDeep: boolean;
   readonly skipsRecordMetadata: boolean;
-  readonly decodeContents: ContentsDecoder;
+  readonly decodeContents: RecordFormatter;
   readonly indexSanityOnly: boolean;
   readonly verifyIndexOnly: boolean;
   /** The maximum number of bytes read to find the batch that an index entry points to. */
@@ -15,7 +15,7 @@ export interface DumpOptions {
   readonly bytesMax: number;
 }
 
-export interface DumpTools {
+export interface DumpContext {
   readonly files: FileSystem;
   readonly pool: BufferPool;
   readonly options: DumpOptions;

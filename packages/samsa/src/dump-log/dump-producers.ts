@@ -1,10 +1,10 @@
 /** Dumps `.snapshot` files: the state of a partition's producers at an offset. */
 import { decodeProducerSnapshot, firstSequenceOf } from "@samsa/log/inspect";
 import { optionalLong } from "./batch-text.ts";
-import type { DumpTools } from "./dump-options.ts";
+import type { DumpContext } from "./dump-options.ts";
 
 /** Returns false if the snapshot is corrupt. */
-export async function dumpProducerSnapshot(path: string, { files, print }: DumpTools): Promise<boolean> {
+export async function dumpProducerSnapshot(path: string, { files, print }: DumpContext): Promise<boolean> {
   const producers = decodeProducerSnapshot(await files.readWhole(path));
   for (const producer of producers ?? []) {
     const first = producer.transactionFirstOffset;

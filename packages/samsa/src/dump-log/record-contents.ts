@@ -3,7 +3,7 @@ import { type MetadataRecord, metadataRecordSerde } from "@samsa/metadata";
 import { BrokerConfig } from "@samsa/metadata/configuration";
 import { configResourceType, ProtocolError } from "@samsa/protocol";
 import { recordJson } from "@samsa/protocol/record-json";
-import { javaText } from "./java-text.ts";
+import { decodeUtf8LikeJava } from "./decode-utf8-like-java.ts";
 
 export interface RecordContents {
   readonly offset: number;
@@ -12,18 +12,21 @@ export interface RecordContents {
 }
 
 /** A part that is undefined is not printed. */
-export interface ContentsText {
+export interface FormattedKeyValue {
   readonly key: string | undefined;
   readonly value: string | undefined;
 }
 
-export type ContentsDecoder = (record: RecordContents) => ContentsText;
+export type RecordFormatter = (record: RecordContents) => FormattedKeyValue;
 
-export function plainContents({ key, value }: RecordContents): ContentsText {
-  return { key: key === null ? undefined : javaText(key), value: value === null ? undefined : javaText(value) };
+export function formatPlainRecord({ key, value }: RecordContents): FormattedKeyValue {
+  return {
+    key: key === null ? undefined : decodeUtf8LikeJava(key),
+    value: value === null ? undefined : decodeUtf8LikeJava(value),
+  };
 }
 
-export function metadataContents({ offset, value }: RecordContents): ContentsText {
+export function formatMetadataRecord({ offset, value }: RecordContents): FormattedKeyValue {
   return { key: undefined, value: metadataText(offset, value) };
 }
 

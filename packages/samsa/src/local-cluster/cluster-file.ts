@@ -45,7 +45,7 @@ const targetVoterCount = 3;
  * Returns the existing cluster, extended to the requested number of nodes, or a new one. Throws `StartError` if the
  * request contradicts the existing cluster.
  */
-export function clusterFor(
+export function resolveLocalCluster(
   found: LocalCluster | undefined,
   request: ClusterRequest,
   newId: () => string,

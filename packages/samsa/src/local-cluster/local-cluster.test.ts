@@ -17,7 +17,7 @@ import { isFree } from "@samsa/servers/free-ports";
 import { writeSecureFiles } from "../security/secure-files.ts";
 import { checkedProperties } from "../settings/server-properties.ts";
 import { propertiesText } from "../settings/write-properties.ts";
-import { clusterFor, controllerPort } from "./cluster-file.ts";
+import { controllerPort, resolveLocalCluster } from "./cluster-file.ts";
 import { commonSettingsOf } from "./common-settings.ts";
 import { nodeSettings } from "./node-settings.ts";
 
@@ -25,7 +25,7 @@ const newId = () => "lbHplrggQCCqJvuSEr6Fnw";
 
 test("a local cluster has three voters, or one with fewer than three nodes, and valid settings", () => {
   const rolesOf = (brokers: number) => {
-    const cluster = clusterFor(undefined, { brokers, port: undefined }, newId);
+    const cluster = resolveLocalCluster(undefined, { brokers, port: undefined }, newId);
     return Array.from({ length: brokers }, (_, index) => {
       const { config, warnings } = checkedProperties(nodeSettings(cluster, index + 1, "/data"));
       assert.deepEqual(warnings, []);
@@ -36,16 +36,16 @@ test("a local cluster has three voters, or one with fewer than three nodes, and 
 });
 
 test("a local cluster can grow, but fewer brokers or another port are rejected", () => {
-  const three = clusterFor(undefined, { brokers: 3, port: 5000 }, newId);
-  const five = clusterFor(three, { brokers: 5, port: undefined }, newId);
+  const three = resolveLocalCluster(undefined, { brokers: 3, port: 5000 }, newId);
+  const five = resolveLocalCluster(three, { brokers: 5, port: undefined }, newId);
   assert.deepEqual(five, { ...three, brokers: 5 });
   for (const request of [
     { brokers: 2, port: undefined },
     { brokers: 3, port: 9092 },
     { brokers: 0, port: undefined },
   ])
-    assert.throws(() => clusterFor(three, request, newId), { name: "StartError" });
-  assert.throws(() => clusterFor(undefined, { brokers: 3, port: 65_000 }, newId), { name: "StartError" });
+    assert.throws(() => resolveLocalCluster(three, request, newId), { name: "StartError" });
+  assert.throws(() => resolveLocalCluster(undefined, { brokers: 3, port: 65_000 }, newId), { name: "StartError" });
 });
 
 test("a configuration file sets listeners and security for all local nodes, each with its own address", async (context) => {
@@ -66,7 +66,7 @@ test("a configuration file sets listeners and security for all local nodes, each
   };
   writeFileSync(file, propertiesText(Object.entries(written)));
   const common = await commonSettingsOf(file);
-  const cluster = clusterFor(undefined, { brokers: 3, port: undefined, fallbackPort: common.port }, newId);
+  const cluster = resolveLocalCluster(undefined, { brokers: 3, port: undefined, fallbackPort: common.port }, newId);
   const settings = nodeSettings(cluster, 2, "/data/node-2", common);
   const { config } = checkedProperties(settings);
   assert.deepEqual(config.list("listeners"), ["CLIENTS://:5001", "NODES://127.0.0.1:7001", "VOTES://127.0.0.1:6001"]);

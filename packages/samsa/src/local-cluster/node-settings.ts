@@ -1,7 +1,7 @@
 /** Derives the settings of each node of a cluster on this machine. */
 
 import { StartError } from "@samsa/commands/calling";
-import { shownAddress } from "@samsa/commands/terminal";
+import { formatAddress } from "@samsa/commands/terminal";
 import { targetReplicationFactor } from "../settings/one-node-defaults.ts";
 import { controllerPort, type LocalCluster, listenerPort, localHost } from "./cluster-file.ts";
 import { type CommonSettings, defaultCommonSettings, perNodeKeys } from "./common-settings.ts";
@@ -15,7 +15,7 @@ export function nodeSettings(
   const { port, voters, brokers } = cluster;
   const isController = voters.some((voter) => voter.nodeId === nodeId);
   const address = (listenerHost: string, index: number) =>
-    shownAddress({ host: listenerHost, port: listenerPort(port, nodeId, index) });
+    formatAddress({ host: listenerHost, port: listenerPort(port, nodeId, index) });
   const listeners = common.listeners.map(({ name, host: own }, index) => `${name}://${address(own, index)}`);
   const advertised = common.listeners.flatMap(({ name, advertisedHost }, index) =>
     advertisedHost === undefined ? [] : [`${name}://${address(advertisedHost, index)}`],

@@ -15,12 +15,12 @@ import { scramUserOf } from "../storage/scram-users.ts";
 import {
   brokerPort,
   type ClusterRequest,
-  clusterFor,
   controllerPort,
   type LocalCluster,
   localHost,
   newUuid,
   readCluster,
+  resolveLocalCluster,
   writeCluster,
 } from "./cluster-file.ts";
 import type { CommonSettings } from "./common-settings.ts";
@@ -45,7 +45,7 @@ export async function openCluster(
   const found = await readCluster(world, directory);
   if (found === undefined) await refuseSingleNode(world, directory);
   const { common } = request;
-  const cluster = clusterFor(found, { ...request, fallbackPort: common.port }, () => newUuid(world));
+  const cluster = resolveLocalCluster(found, { ...request, fallbackPort: common.port }, () => newUuid(world));
   const voters = cluster.voters.map((voter) => {
     return { ...voter, endpoints: voter.endpoints.map((each) => ({ ...each, name: common.controllerListener })) };
   });

@@ -16,10 +16,10 @@ import { describeValidation } from "@samsa/connect";
 import { openTestWorker, until } from "@samsa/connect/testing";
 import { createRealWorld } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { allowedPathIn } from "@samsa/servers/allowed-files";
+import { allowedPathResolver } from "@samsa/servers/allowed-files";
 import { objectStoresOf } from "@samsa/servers/object-stores";
 import { startNode } from "../start/start-node.ts";
-import { SecretSearch } from "./secret-search.ts";
+import { SecretLeakDetector } from "./secret-leak-detector.ts";
 
 const { SAMSA_SEED: one, SAMSA_SEEDS: many = 1 } = process.env;
 const seeds = one === undefined ? Array.from({ length: Number(many) }, () => randomInt(2 ** 31)) : [Number(one)];
@@ -37,12 +37,12 @@ async function plant(context: TestContext, seed: number): Promise<void> {
   const files = join(root, "files");
   mkdirSync(files);
   writeFileSync(join(root, "outside"), `${secret}\n`);
-  const search = new SecretSearch();
+  const search = new SecretLeakDetector();
   search.add("the secret", secret);
   const lines: string[] = [];
   const note = (...line: readonly unknown[]): void => void lines.push(JSON.stringify(line));
   const logger = { debug: note, info: note, warn: note, error: note, child: () => logger };
-  const allowedPath = allowedPathIn([files]);
+  const allowedPath = allowedPathResolver([files]);
   await using node = await startNode();
   await using opened = await openTestWorker(node.bootstrapServers, {
     logger,

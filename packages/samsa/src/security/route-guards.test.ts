@@ -13,7 +13,7 @@ import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { feedNames, openAllServers, type Route } from "@samsa/servers/all-servers";
 import { startNode } from "../start/start-node.ts";
-import { SecretSearch } from "./secret-search.ts";
+import { SecretLeakDetector } from "./secret-leak-detector.ts";
 
 const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
 const rounds = Number(process.env.SAMSA_ROUNDS ?? 1);
@@ -196,7 +196,7 @@ test(`no route shows or changes more than the permission of its user allows (SAM
     ]);
   const before = await stateNow();
 
-  const search = new SecretSearch();
+  const search = new SecretLeakDetector();
   for (const [name, [text]] of Object.entries(facts)) search.add(name, text);
   const requests = routes.flatMap((route) =>
     urlsOf(route).flatMap((url) =>

@@ -15,12 +15,12 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { formatLoginModule, loginModules } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { allClusterCommands } from "../cluster-commands.ts";
-import { oneNodeSettingsAt } from "../settings/one-node-defaults.ts";
+import { oneNodeSettingsForPort } from "../settings/one-node-defaults.ts";
 import { checkedProperties } from "../settings/server-properties.ts";
 import { type RunningNode, startNode } from "../start/start-node.ts";
 import { formatStorage } from "../storage/format-storage.ts";
 import { scramUser } from "../storage/scram-users.ts";
-import { SecretSearch } from "./secret-search.ts";
+import { SecretLeakDetector } from "./secret-leak-detector.ts";
 
 const secrets = {
   first: "first-password-0",
@@ -32,7 +32,7 @@ const secrets = {
   unknown: "unknown-password-5",
   tokens: "key-of-all-tokens-6",
 };
-const search = new SecretSearch();
+const search = new SecretLeakDetector();
 for (const [name, secret] of Object.entries(secrets)) search.add(name, secret);
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-secrets-"));
@@ -80,7 +80,7 @@ async function formatWithUser(name: string, password: string): Promise<void> {
   assert(storedKey !== undefined && serverKey !== undefined);
   search.add("a stored key", storedKey);
   search.add("a server key", serverKey);
-  const { config } = checkedProperties(new Map([...oneNodeSettingsAt(0), ["log.dirs", join(directory, "data")]]));
+  const { config } = checkedProperties(new Map([...oneNodeSettingsForPort(0), ["log.dirs", join(directory, "data")]]));
   const clusterId = randomUuid(world.random.bytes(16));
   const format = { config, clusterId, voters: undefined, ignoreFormatted: false, features: new Map(), users: [user] };
   await formatStorage(world, format, (line) => void lines.push(line));

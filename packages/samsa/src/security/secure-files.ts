@@ -11,7 +11,7 @@ import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { loginModules } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
-import { oneNodeSettingsAt, oneReplicaSettings } from "../settings/one-node-defaults.ts";
+import { oneNodeSettingsForPort, oneReplicaSettings } from "../settings/one-node-defaults.ts";
 import { checkedProperties } from "../settings/server-properties.ts";
 import { propertiesText } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
@@ -137,7 +137,7 @@ function nodeSettings({ directory, hosts, port }: SecureFilesRequest): ReadonlyM
   const listenersAt = (address: string) =>
     `SSL://${address}:${port},USERS://${address}:${port + 2},CONTROLLER://${address}:${port + 1}`;
   return new Map([
-    ...oneNodeSettingsAt(port),
+    ...oneNodeSettingsForPort(port),
     // Apache Kafka can start with this file, too; its defaults require three brokers.
     ...oneReplicaSettings,
     ["listeners", listenersAt(host === undefined ? "127.0.0.1" : "")],

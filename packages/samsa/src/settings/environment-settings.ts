@@ -8,7 +8,7 @@
 
 import { parseProperties } from "@samsa/commands/properties";
 import { oneReplicaSettings } from "./one-node-defaults.ts";
-import { namesSecretFile } from "./secret-files.ts";
+import { isSecretFileVariable } from "./secret-files.ts";
 
 const prefix = "KAFKA_";
 /** The prefix of configuration keys in Bitnami's image. */
@@ -45,7 +45,7 @@ export function clusterIdOfEnvironment(environment: Environment): string | undef
  */
 export function variablesAsSettings(environment: Environment): Settings {
   const names = Object.entries(environment).filter(
-    ([name]) => name.startsWith(prefix) && name !== prefix && !notKeys.has(name) && !namesSecretFile(name),
+    ([name]) => name.startsWith(prefix) && name !== prefix && !notKeys.has(name) && !isSecretFileVariable(name),
   );
   const isBitnami = ([name]: readonly [string, unknown]) => name.startsWith(bitnamiPrefix);
   // The last line of a key wins, so Kafka's own variable names take precedence over Bitnami's.

@@ -5,7 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import { StartError } from "@samsa/commands/calling";
-import { javaProperty, textOfFile } from "@samsa/commands/properties";
+import { javaSystemProperty, textOfFile } from "@samsa/commands/properties";
 import { messageOf } from "@samsa/env";
 import {
   BrokerConfig,
@@ -21,7 +21,7 @@ type Settings = ReadonlyMap<string, string>;
 
 /** `javaOptions`: the value of KAFKA_OPTS. Throws `StartError`, which names the file and never its content. */
 export function withJaasFile(settings: Settings, javaOptions = ""): Settings {
-  const file = javaProperty(javaOptions, "java.security.auth.login.config");
+  const file = javaSystemProperty(javaOptions, "java.security.auth.login.config");
   if (file === undefined) return settings;
   const sections = sectionsOf(file);
   const added = listenersWithLogins(settings).flatMap((listener) => {

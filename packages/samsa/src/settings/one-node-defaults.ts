@@ -10,7 +10,7 @@ import { replicationFactorMaxKey } from "./samsa-keys.ts";
 export const targetReplicationFactor = 3;
 
 /** New topics get a replica on each broker, up to three. */
-export const growingReplicationSetting: readonly [string, string] = [
+export const autoReplicationFactorSetting: readonly [string, string] = [
   replicationFactorMaxKey,
   String(targetReplicationFactor),
 ];
@@ -25,7 +25,7 @@ export const oneReplicaSettings: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** `port`: for clients; the controller listens on the next one. */
-export function oneNodeSettingsAt(port: number): ReadonlyMap<string, string> {
+export function oneNodeSettingsForPort(port: number): ReadonlyMap<string, string> {
   const controller = `127.0.0.1:${port + 1}`;
   return new Map([
     ["node.id", "1"],
@@ -35,10 +35,10 @@ export function oneNodeSettingsAt(port: number): ReadonlyMap<string, string> {
     ["controller.quorum.bootstrap.servers", controller],
     ["log.dirs", "data"],
     [tablesLocationKey, "tables"],
-    growingReplicationSetting,
+    autoReplicationFactorSetting,
     // The replication factor of internal topics is not set: it is the number of brokers when they are created.
     ...[...oneReplicaSettings].filter(([key]) => key.endsWith(".min.isr")),
   ]);
 }
 
-export const oneNodeSettings: ReadonlyMap<string, string> = oneNodeSettingsAt(9092);
+export const oneNodeSettings: ReadonlyMap<string, string> = oneNodeSettingsForPort(9092);

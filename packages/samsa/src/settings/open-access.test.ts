@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { readListeners } from "@samsa/metadata/configuration";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { environmentSettings } from "./environment-settings.ts";
-import { oneNodeSettings, oneNodeSettingsAt } from "./one-node-defaults.ts";
+import { oneNodeSettings, oneNodeSettingsForPort } from "./one-node-defaults.ts";
 import { openAccessWarnings } from "./open-access.ts";
 import { checkedProperties } from "./server-properties.ts";
 
@@ -25,7 +25,7 @@ const openWith = (settings: Record<string, string>, requested?: Parameters<typeo
   openAt([...oneNodeSettings, ...Object.entries(settings)], requested);
 
 test("by default, the listeners and the sidecar servers bind to loopback", () => {
-  for (const settings of [oneNodeSettings, oneNodeSettingsAt(9192)]) {
+  for (const settings of [oneNodeSettings, oneNodeSettingsForPort(9192)]) {
     const { listeners } = readListeners(checkedProperties(settings).config);
     const hosts = listeners.map(({ host }) => host);
     assert(hosts.every(isLoopback), hosts.join());

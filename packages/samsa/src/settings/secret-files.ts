@@ -20,7 +20,7 @@ const secrets: ReadonlyMap<string, { readonly key: string; readonly isPath: bool
 ]);
 
 /** These variables are not configuration keys. */
-export function namesSecretFile(variable: string): boolean {
+export function isSecretFileVariable(variable: string): boolean {
   return secrets.has(variable);
 }
 

@@ -14,11 +14,11 @@ import { randomUuid } from "@samsa/protocol";
 import { freePort } from "@samsa/servers/free-ports";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { replicationSettings } from "../local-cluster/node-settings.ts";
-import { growingReplicationSetting } from "../settings/one-node-defaults.ts";
+import { autoReplicationFactorSetting } from "../settings/one-node-defaults.ts";
 import { resolveAndValidate } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
-import { voterOf } from "../storage/voter-of-file.ts";
+import { voterFromConfigFile } from "../storage/voter-of-file.ts";
 import { inheritedDefaults, inheritedTableSettings } from "./join-defaults.ts";
 import { checkCertificateHost, joinSecurityOf } from "./join-security.ts";
 
@@ -121,7 +121,7 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
     ["controller.listener.names", controllerListener],
     ["controller.quorum.bootstrap.servers", controllers.map(({ address }) => address).join()],
     ["log.dirs", request.directories.join()],
-    growingReplicationSetting,
+    autoReplicationFactorSetting,
     ...replicationSettings(brokers.length + 1).filter(([key]) => key !== defaultFactorKey),
   ]);
   return { clusterId, settings };
@@ -153,7 +153,7 @@ async function listenersFor(
 
 /** `file`: the settings of this node, which must have caught up with the metadata log. */
 export async function joinControllers({ logger }: World, cluster: Connection, file: string): Promise<void> {
-  const voter = await voterOf(file);
+  const voter = await voterFromConfigFile(file);
   await withKafka(connectionOf(cluster), async (kafka) => {
     const admin = kafka.admin();
     if ((await admin.cluster.quorum()).voters.some(({ id }) => id === voter.id)) return;
@@ -169,7 +169,7 @@ export async function joinControllers({ logger }: World, cluster: Connection, fi
  * Logs how many topics are on one broker only, and how to add replicas. Topics that were created while there was only
  * one broker stay on it until they are reassigned.
  */
-export async function logSingleReplicas({ logger, random }: World, cluster: Connection): Promise<void> {
+export async function logUnreplicatedTopics({ logger, random }: World, cluster: Connection): Promise<void> {
   await withKafka(connectionOf(cluster), async (kafka) => {
     const admin = kafka.admin();
     const [topics, { brokers }] = await Promise.all([admin.topics.list(), admin.cluster.describe()]);

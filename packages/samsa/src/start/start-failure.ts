@@ -1,7 +1,7 @@
 /** Explains system errors to the operator: which listener or log directory is affected, and what to do about it. */
 import { relative, resolve } from "node:path";
 import { StartError } from "@samsa/commands/calling";
-import { shownAddress } from "@samsa/commands/terminal";
+import { formatAddress } from "@samsa/commands/terminal";
 import { FileSystemError, type World } from "@samsa/env";
 import { LogDirectoryError, lockDirectory } from "@samsa/log";
 import { type BrokerConfig, type ListenerEndpoint, logDirectories, readListeners } from "@samsa/metadata/configuration";
@@ -107,7 +107,7 @@ function listenFailure(error: unknown, config: BrokerConfig): string | undefined
 }
 
 function cannotListen({ name, host, port }: ListenerEndpoint, error: PlatformError): string {
-  const cannot = `Listener ${name} cannot listen on ${shownAddress({ host, port })}`;
+  const cannot = `Listener ${name} cannot listen on ${formatAddress({ host, port })}`;
   const another = "Change it with --port or, in a configuration file, with listeners=";
   switch (error.code) {
     case "EADDRINUSE":

@@ -8,8 +8,8 @@ import { createNode } from "@samsa/broker";
 import { KafkaError } from "@samsa/client";
 import { checkCall } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
-import { shownAddress } from "@samsa/commands/terminal";
-import { createRealWorld, type Logger, realNowMs, runningDate, type World } from "@samsa/env";
+import { formatAddress } from "@samsa/commands/terminal";
+import { createRealWorld, type Logger, realNowMs, type World, wallClockUnderFakeTimers } from "@samsa/env";
 import { addressKeys, metricsKeys, metricsSettingsOf, NodeServers, serverTable } from "@samsa/servers";
 import { createLogLines } from "@samsa/servers/log-lines";
 import { machineNameFor } from "@samsa/servers/machine-name";
@@ -146,7 +146,7 @@ function settingsOf(
 function worldFor(settings: ReadonlyMap<string, string>, logger: Logger): World {
   const world = createRealWorld({ logger });
   const hasWriter = serverTable.some((server) => server.actsAsNode && settings.get(addressKeys(server).port) !== "-1");
-  return { ...world, clock: { ...world.clock, nowMs: hasWriter ? realNowMs : runningDate() } };
+  return { ...world, clock: { ...world.clock, nowMs: hasWriter ? realNowMs : wallClockUnderFakeTimers() } };
 }
 
 const warningsOnly = (): Logger =>
@@ -203,7 +203,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     };
     await createInitialTopics(node, topics).catch(orStop);
     const broker = node.listeners.find(({ name }) => name === nodeConfig.interBrokerListenerName);
-    const bootstrapServers = broker === undefined ? "" : shownAddress(broker.advertised);
+    const bootstrapServers = broker === undefined ? "" : formatAddress(broker.advertised);
     const clientOptions = { brokers: bootstrapServers, ...certificate?.clientOptions, ...loginOf(options.users) };
     if (options.users !== undefined) await addScramUsers(clientOptions, options.users).catch(orStop);
     await servers.start(node).catch(orStop);

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { readProperties, withAllowedOAuthUrls } from "@samsa/commands/properties";
 import { clusterIdOfEnvironment, type Environment, environmentSettings } from "../settings/environment-settings.ts";
 import { withJaasFile } from "../settings/jaas-file.ts";
-import { oneNodeSettings, oneNodeSettingsAt } from "../settings/one-node-defaults.ts";
+import { oneNodeSettings, oneNodeSettingsForPort } from "../settings/one-node-defaults.ts";
 import { resolveAndValidate } from "../settings/read-server-properties.ts";
 import { withCurrentKeys } from "../settings/renamed-keys.ts";
 import { secretFileSettings } from "../settings/secret-files.ts";
@@ -35,7 +35,7 @@ export async function startSettings(
   const { environment, overrides } = request;
   const file = request.file ?? (environment !== undefined && existsSync(mountedFile) ? mountedFile : undefined);
   const ofFile = file === undefined ? undefined : new Map(withCurrentKeys(readProperties(file)));
-  const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsAt(request.port);
+  const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsForPort(request.port);
   const settings = environment === undefined ? (ofFile ?? ofOneNode) : settingsOfContainer(environment, ofFile);
   const written = withAllowedOAuthUrls(new Map([...settings, ...parseOverrides(overrides)]), request.javaOptions);
   const formatArguments = environment?.STORAGE_FORMAT_ARGS;

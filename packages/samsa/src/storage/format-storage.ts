@@ -13,7 +13,7 @@ import { randomUuid } from "@samsa/protocol";
 import { formatMetadataDirectory, type InitialVoter, writeInitialVoters } from "@samsa/raft";
 import { machineNameFor } from "@samsa/servers/machine-name";
 import { controllerEndpoints, metadataLogDirectory } from "../settings/node-config.ts";
-import { clusterIdOf, type FoundDirectory, findDirectories, refuseUnreadable } from "./log-directories.ts";
+import { checkDirectoriesReadable, clusterIdOf, type FoundDirectory, findDirectories } from "./log-directories.ts";
 
 export interface FormatRequest {
   readonly config: BrokerConfig;
@@ -41,7 +41,7 @@ export async function formatStorage(
   const nodeId = config.number("node.id");
   const records = [...bootstrapRecords(request.features), ...(request.users ?? [])];
   const directories = await findDirectories(world, config);
-  refuseUnreadable(directories);
+  checkDirectoriesReadable(directories);
   const formatted = directories.filter(({ properties }) => properties !== undefined);
   if (!request.ignoreFormatted && formatted[0] !== undefined)
     throw new StartError(

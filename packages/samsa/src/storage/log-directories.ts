@@ -41,7 +41,7 @@ async function findDirectory(world: World, path: string): Promise<FoundDirectory
 }
 
 /** Throws the `FileSystemError` of the first directory that could not be read. */
-export function refuseUnreadable(directories: readonly FoundDirectory[]): void {
+export function checkDirectoriesReadable(directories: readonly FoundDirectory[]): void {
   for (const { failure } of directories) if (failure !== undefined) throw failure;
 }
 

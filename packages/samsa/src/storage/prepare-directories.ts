@@ -15,11 +15,11 @@ import { refuseOtherControllers } from "./first-quorum.ts";
 import { type FormatOptions, formatRequest } from "./format-request.ts";
 import { formatStorage } from "./format-storage.ts";
 import {
+  checkDirectoriesReadable,
   clusterFileName,
   clusterIdOf,
   type FoundDirectory,
   findDirectories,
-  refuseUnreadable,
 } from "./log-directories.ts";
 
 export interface PrepareOptions {
@@ -41,7 +41,7 @@ export async function prepareDirectories(world: World, config: BrokerConfig, opt
   const directories = await findDirectories(world, config);
   const clusterId = clusterIdOf(directories, config.number("node.id"));
   if (clusterId === undefined && options.formatEmpty) {
-    refuseUnreadable(directories);
+    checkDirectoriesReadable(directories);
     for (const directory of directories) await refuseInUse(world, directory);
     await formatFresh(world, config, options);
     return;
@@ -50,8 +50,8 @@ export async function prepareDirectories(world: World, config: BrokerConfig, opt
   const metadataDirectory = metadataLogDirectory(config);
   const metadata = directories.filter(({ path }) => path === metadataDirectory);
   const data = dataDirectories(directories, config);
-  refuseUnreadable(metadata);
-  if (data.every(({ failure }) => failure !== undefined)) refuseUnreadable(data);
+  checkDirectoriesReadable(metadata);
+  if (data.every(({ failure }) => failure !== undefined)) checkDirectoriesReadable(data);
   const notFormatted = (path: string) =>
     new StartError(formatHint(path, config, { clusterId, configFile: options.configFile }));
   if (clusterId === undefined || metadata.some(({ properties }) => properties === undefined))

@@ -1,7 +1,7 @@
 /** Reads from a configuration file how the other voters of the quorum reach this controller. */
 import { StartError } from "@samsa/commands/calling";
 import { readProperties, resolveConfigProviders } from "@samsa/commands/properties";
-import type { VoterReader } from "@samsa/commands/quorum";
+import type { VoterConfigReader } from "@samsa/commands/quorum";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { readMetaProperties } from "@samsa/log";
 import { BrokerConfig } from "@samsa/metadata/configuration";
@@ -9,7 +9,7 @@ import { machineNameFor } from "@samsa/servers/machine-name";
 import { controllerEndpoints, metadataLogDirectory } from "../settings/node-config.ts";
 
 /** Only the required settings are checked, because the file may belong to Apache Kafka. */
-export const voterOf: VoterReader = async (file) => {
+export const voterFromConfigFile: VoterConfigReader = async (file) => {
   const config = await resolveConfigProviders(readProperties(file), BrokerConfig.ofFile);
   const error = config.firstError();
   if (error !== undefined) throw new StartError(`${file}: ${error}`);

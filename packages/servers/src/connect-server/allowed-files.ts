@@ -6,7 +6,7 @@ import type { Secrets } from "@samsa/connect";
 import { ConfigurationRefused } from "@samsa/connect/connector";
 
 /** Relative paths in configurations belong to the first folder. A symlink in a folder is followed: its owner has set it. */
-export function allowedPathIn(folders: readonly string[]): (path: string) => Promise<string> {
+export function allowedPathResolver(folders: readonly string[]): (path: string) => Promise<string> {
   const roots = folders.map((folder) => resolve(folder));
   return async (path) => {
     const [first] = roots;

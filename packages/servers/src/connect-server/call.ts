@@ -1,5 +1,5 @@
 /** A request to the worker, and how endpoints return it. */
-import { asJsonObject, ConnectError, type JsonObject, reasonOf, type Worker } from "@samsa/connect";
+import { asJsonObject, ConnectError, type JsonObject, messageWithCauses, type Worker } from "@samsa/connect";
 import type { FastifyRequest } from "fastify";
 
 export interface RestResponse {
@@ -66,7 +66,7 @@ export function parsedBody(text: string): unknown {
     return JSON.parse(text);
   } catch (error) {
     // Kafka Connect responds with this status, too.
-    throw new ConnectError(500, `The body is not JSON: ${reasonOf(error)}`);
+    throw new ConnectError(500, `The body is not JSON: ${messageWithCauses(error)}`);
   }
 }
 

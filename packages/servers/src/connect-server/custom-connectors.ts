@@ -4,7 +4,7 @@ import { type ResolveHookSync, registerHooks } from "node:module";
 import { resolve as absolute, join, parse, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { StartError } from "@samsa/commands/calling";
-import { type ConnectorPlugin, reasonOf } from "@samsa/connect";
+import { type ConnectorPlugin, messageWithCauses } from "@samsa/connect";
 import type { SinkConnector, SourceConnector } from "@samsa/connect/connector";
 
 const endings: ReadonlySet<string> = new Set([".ts", ".mts", ".js", ".mjs"]);
@@ -61,13 +61,13 @@ function filesIn(folder: string): string[] {
       .toSorted()
       .map((name) => absolute(join(folder, name)));
   } catch (error) {
-    throw new StartError(`The folder ${folder} with connectors cannot be read: ${reasonOf(error)}`);
+    throw new StartError(`The folder ${folder} with connectors cannot be read: ${messageWithCauses(error)}`);
   }
 }
 
 async function load(file: string): Promise<SourceConnector | SinkConnector> {
   const module = await import(pathToFileURL(file).href).catch((error: unknown) => {
-    throw new StartError(`${file} cannot be loaded: ${reasonOf(error)}`, { cause: error });
+    throw new StartError(`${file} cannot be loaded: ${messageWithCauses(error)}`, { cause: error });
   });
   const connector: Partial<SourceConnector | SinkConnector> = module.default ?? {};
   const isSource = connector.type === "source" && typeof connector.read === "function";

@@ -1,6 +1,6 @@
 /** The Connect worker of a node, and what its connectors may use on the machine. */
 import { listOf } from "@samsa/commands/properties";
-import { defineServer, missingIfTopic } from "../definition/define-server.ts";
+import { defineServer, missingServerIfTopicExists } from "../definition/define-server.ts";
 import { passwordAccess } from "../definition/password-access.ts";
 
 export interface ConnectSettings {
@@ -55,7 +55,7 @@ export const connectServer = defineServer<ConnectSettings>({
   settings: (properties) =>
     Object.fromEntries(Object.entries(options).map(([name, { key }]) => [name, listOf(properties.get(key))])),
   access: passwordAccess("connect", "run samsa connect worker --command-config FILE, which uses a single user"),
-  missing: missingIfTopic(
+  missing: missingServerIfTopicExists(
     "connect-configs",
     "The cluster has the topics of Kafka Connect, but this node runs no Connect worker. Unless one runs elsewhere, no connector runs. --connect starts it",
   ),

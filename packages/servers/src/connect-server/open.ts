@@ -1,16 +1,16 @@
 /** Opens the Connect worker: reads its connectors, and joins the other workers once it listens. */
 
 import { StartError } from "@samsa/commands/calling";
-import { shownAddress } from "@samsa/commands/terminal";
+import { formatAddress } from "@samsa/commands/terminal";
 import { builtInConnectors, ConnectError, Plugins, type StringMap, Worker } from "@samsa/connect";
 import type { Logger } from "@samsa/env";
 import packageJson from "../../package.json" with { type: "json" };
 import { listenAt } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
-import type { OpenServer, ServerContext, Sibling } from "../server-setup/setup.ts";
+import type { OpenServer, ServerContext, SiblingServer } from "../server-setup/setup.ts";
 import { advertisedHost } from "../settings/machine-name.ts";
-import { allowedPathIn, secretsOf } from "./allowed-files.ts";
-import { allowedAddressIn } from "./allowed-ports.ts";
+import { allowedPathResolver, secretsOf } from "./allowed-files.ts";
+import { allowedAddressResolver } from "./allowed-ports.ts";
 import { loadCustomConnectors } from "./custom-connectors.ts";
 import type { ConnectSettings } from "./definition.ts";
 import { createAuthenticator } from "./login.ts";
@@ -31,11 +31,11 @@ export async function open(
     version,
   );
   const secrets = secretsOf(options.secretEnv ?? [], options.secretFile ?? []);
-  const allowedPath = allowedPathIn(options.files ?? []);
+  const allowedPath = allowedPathResolver(options.files ?? []);
   const access = {
     allowedPath,
     openObjectStore: objectStoresOf(world, allowedPath),
-    allowedAddress: allowedAddressIn(options.webhooks ?? []),
+    allowedAddress: allowedAddressResolver(options.webhooks ?? []),
   };
   const registry = registrySettingsOf(siblings.get("registry"));
   const worker = new Worker({ ...properties, connection: own, world, plugins, secrets, access, registry });
@@ -48,7 +48,7 @@ export async function open(
   return {
     listen: (address) => listenAt(server, address),
     async ready(bound) {
-      const workerId = endpoint ?? shownAddress({ host: await advertisedHost(host), port: bound });
+      const workerId = endpoint ?? formatAddress({ host: await advertisedHost(host), port: bound });
       worker.join({ workerId, url: `${certificate === undefined ? "http" : "https"}://${workerId}` });
       const connectors = worker.names.length;
       return { message: "The Connect worker is ready", connectors, signIn: sessions !== undefined };
@@ -61,7 +61,7 @@ export async function open(
 }
 
 /** The settings of converters for the registry of the same node. */
-function registrySettingsOf(registry: Sibling | undefined): StringMap | undefined {
+function registrySettingsOf(registry: SiblingServer | undefined): StringMap | undefined {
   if (registry === undefined) return undefined;
   const { ca } = registry.url.startsWith("https:") ? (registry.tls() ?? {}) : {};
   return {

@@ -13,7 +13,7 @@ import { errorResponseOf } from "./failure.ts";
 import { type ConnectLimits, defaultLimits } from "./limits.ts";
 import type { Authenticator } from "./login.ts";
 import { forwardedHeader, jsonType, OtherWorkers } from "./other-workers.ts";
-import { visibleTo } from "./viewer-responses.ts";
+import { redactForViewer } from "./viewer-responses.ts";
 
 export interface ConnectServerOptions extends HttpOptions {
   /** Not closed together with the server. */
@@ -86,7 +86,9 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
         }
         const { status, location } = responded;
         const body =
-          method === "GET" ? await visibleTo(session.permissions, responded.body, worker.plugins) : responded.body;
+          method === "GET"
+            ? await redactForViewer(session.permissions, responded.body, worker.plugins)
+            : responded.body;
         reply.code(status);
         if (location !== undefined) reply.header("location", locationAt(request, location));
         if (body === null) return reply.send();

@@ -9,7 +9,7 @@ const hiddenTrace =
   "The cause is only shown to users with ALTER on the cluster, because it may contain data of records.";
 
 /** `plugins`: undefined if the worker is another process; then secrets are recognized by their names alone. */
-export async function visibleTo<Body>(permissions: Permissions, body: Body, plugins?: Plugins): Promise<Body> {
+export async function redactForViewer<Body>(permissions: Permissions, body: Body, plugins?: Plugins): Promise<Body> {
   const mayAlter = await permissions("ALTER").then(
     () => true,
     () => false,

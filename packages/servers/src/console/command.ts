@@ -10,17 +10,17 @@ import {
   addClusterOptions,
   type ClusterOptions,
   clientOptionsOf,
-  encryptionOf,
+  optionsWithoutLogin,
   parseWholeNumber,
   withKafka,
 } from "@samsa/commands/connection";
 import { listOf } from "@samsa/commands/properties";
-import { shownAddress, type Terminal } from "@samsa/commands/terminal";
+import { formatAddress, type Terminal } from "@samsa/commands/terminal";
 import { offlineIntroduction } from "@samsa/console/server";
 import { createRealWorld } from "@samsa/env";
 import type { Command } from "commander";
 import { certificateOfFile } from "../http-security/certificate-of-file.ts";
-import { clusterLogin, type LogIn } from "../http-security/cluster-login.ts";
+import { type ClusterLoginFunction, clusterLogin } from "../http-security/cluster-login.ts";
 import { httpsServer } from "../http-security/https-server.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
@@ -99,8 +99,8 @@ export function define(command: Command, terminal: Terminal): void {
 }
 
 /** Users log in with their own credentials, and only the encryption comes from the file. */
-async function loginOf({ commandConfig, bootstrapServer: brokers }: ClusterOptions): Promise<LogIn> {
-  const encryption = commandConfig === undefined ? {} : await encryptionOf(commandConfig);
+async function loginOf({ commandConfig, bootstrapServer: brokers }: ClusterOptions): Promise<ClusterLoginFunction> {
+  const encryption = commandConfig === undefined ? {} : await optionsWithoutLogin(commandConfig);
   const connection = { clientId: "samsa", allowAutoTopicCreation: false, ...encryption, brokers };
   return clusterLogin(() => connection);
 }
@@ -118,7 +118,7 @@ async function refuseToLend({ host, commandConfig }: ConsoleOptions): Promise<vo
 type ConsoleProcess = Awaited<ReturnType<typeof createConsoleHttpServer>>;
 
 async function pageOf(
-  login: Kafka | LogIn,
+  login: Kafka | ClusterLoginFunction,
   options: ConsoleOptions,
   terminal: Terminal,
   ofSeveral: Pick<ConsoleHttpServerOptions, "clusters" | "loginFile"> = {},
@@ -208,5 +208,5 @@ async function listen(
   server.listen(location);
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
-  return `http://${shownAddress({ host: location.host, port })}`;
+  return `http://${formatAddress({ host: location.host, port })}`;
 }

@@ -6,20 +6,20 @@ import {
   ConnectService,
   failureReasonsOf,
   type ListedConnector,
+  oldestUnwrittenRecordAgeMs,
   type PluginSetting,
   pluginPath,
   serverUrl,
-  stateOf,
   WorkerResponseError,
-  waitingMsOf,
   workersOf,
+  worstConnectorState,
 } from "@samsa/commands/connect-service";
 import { type ConnectError, hasSecretName, isReference, type ListedPlugin, type Validation } from "@samsa/connect";
 import type { ConnectWorker, SharedContext } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
 import { allPermissions, type Permission, type Permissions, permissionsOf } from "../connect-server/permissions.ts";
-import { visibleTo } from "../connect-server/viewer-responses.ts";
-import { accessTo } from "../http-security/access-to.ts";
+import { redactForViewer } from "../connect-server/viewer-responses.ts";
+import { serverAccessFor } from "../http-security/access-to.ts";
 
 export interface ConsoleConnectOptions {
   /** May contain a login, which then all users share. */
@@ -49,7 +49,7 @@ export function connectWorkers(
 ): Pick<SharedContext, "connect" | "connectFor"> {
   const url = serverUrl(written);
   if (url === null) throw new StartError("The address of the Connect worker is invalid. Write http://localhost:8083");
-  const accessOf = accessTo(url, tls);
+  const accessOf = serverAccessFor(url, tls);
   if (!signsIn) return { connect: workerAt(new ConnectService(url.origin, accessOf()), allPermissions) };
   return {
     connectFor: (user, kafka) =>
@@ -72,7 +72,7 @@ function workerAt(service: ConnectService, permissions: Permissions): ConnectWor
       permitted("DESCRIBE", async () => {
         const path = "/connectors?expand=status&expand=progress";
         // With a login in the URL the worker does not know the user.
-        const response = await visibleTo(
+        const response = await redactForViewer(
           permissions,
           await service.request<Record<string, ListedConnector>>("GET", path),
         );
@@ -146,7 +146,7 @@ function shownConnector(connector: ListedConnector, nowMs: number): Shown {
   return {
     name: status.name,
     type: status.type,
-    state: stateOf(connector),
+    state: worstConnectorState(connector),
     tasks: status.tasks.length,
     workers: Array.from(workersOf(connector), ([worker, tasks]) => ({ worker, tasks })),
     reasons: failureReasonsOf(connector),
@@ -158,7 +158,7 @@ function shownConnector(connector: ListedConnector, nowMs: number): Shown {
             skipped: progress.skipped,
             behindRecords: progress.behind_records,
             behindBytes: progress.behind_bytes,
-            waitingMs: waitingMsOf(connector, nowMs) ?? null,
+            waitingMs: oldestUnwrittenRecordAgeMs(connector, nowMs) ?? null,
           },
   };
 }

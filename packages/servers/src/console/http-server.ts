@@ -5,7 +5,7 @@
 import type { Kafka } from "@samsa/client";
 import { createConsoleServer, type NodeInternals, type SharedContext } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import type { LogIn } from "../http-security/cluster-login.ts";
+import type { ClusterLoginFunction } from "../http-security/cluster-login.ts";
 import { httpsServer } from "../http-security/https-server.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
@@ -18,7 +18,7 @@ const brokerTimeoutMs = 2000;
 
 export interface ConsoleHttpServerOptions {
   /** One client for all visitors, or the function that logs in each of them. */
-  readonly login: Kafka | LogIn;
+  readonly login: Kafka | ClusterLoginFunction;
   readonly bootstrapServers: string;
   /** The certificate for HTTPS; undefined for HTTP. */
   readonly certificate: ServerCertificate | undefined;

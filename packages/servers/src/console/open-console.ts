@@ -1,6 +1,6 @@
 /** The console's port in the node's process, which serves metrics and health itself and passes other connections on. */
 import { createServer } from "node:net";
-import type { AttachedServer, Attachment } from "../definition/define-server.ts";
+import type { AttachedServer, NodeAttachment } from "../definition/define-server.ts";
 import { metricsRequireToken } from "../http-security/open-listener.ts";
 import { metricsSettingsOf } from "../settings/metrics-settings.ts";
 import { ConsoleConnections } from "./console-connections.ts";
@@ -15,7 +15,7 @@ import {
 } from "./first-bytes.ts";
 
 /** Rejects with `StartError`, or with the system's error if the port cannot be opened. */
-export async function openConsole(attached: AttachedServer<unknown>): Promise<Attachment> {
+export async function openConsole(attached: AttachedServer<unknown>): Promise<NodeAttachment> {
   const { config, watched, address } = attached;
   const { host, hosts } = address;
   const { isHttps } = attached.access();

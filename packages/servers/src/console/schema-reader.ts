@@ -1,7 +1,7 @@
 /** Lets the console decode keys and values by their schemas. */
 import { KafkaError, type RecordOrigin } from "@samsa/client";
-import { forwardedFor, type Voucher } from "@samsa/client/connections";
-import type { SchemaReader, SharedContext, SignedIn } from "@samsa/console/server";
+import { forwardedFor, type NodeCredential } from "@samsa/client/connections";
+import type { SchemaReader, SharedContext, SignedInUser } from "@samsa/console/server";
 import { createRealWorld, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
@@ -15,7 +15,7 @@ export interface ConsoleRegistryOptions {
   readonly url: string;
   readonly tls?: TlsOptions | undefined;
   /** Lets the registry trust the IP addresses of users. */
-  readonly voucher?: Voucher | undefined;
+  readonly voucher?: NodeCredential | undefined;
 }
 
 /**
@@ -30,7 +30,7 @@ export function schemaReaders(
   const { urls } = registrySettings(options, silentLogger);
   const isSafe = urls.every(({ protocol, hostname }) => protocol === "https:" || isLoopback(hostname));
   if (!signsIn || !isSafe || url.includes("@")) return { schemas: schemaReader(options) };
-  const headersFor = ({ name: username, address }: SignedIn) =>
+  const headersFor = ({ name: username, address }: SignedInUser) =>
     voucher === undefined ? {} : { headers: { [forwardedForHeader]: forwardedFor(voucher, { username, address }) } };
   return {
     schemasFor: (user) =>

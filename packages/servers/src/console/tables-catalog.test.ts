@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
+import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake";
 import { FolderStore } from "@samsa/stores";
 import { startNode } from "samsa";
 import { clusterLogin } from "../http-security/cluster-login.ts";
@@ -39,7 +39,7 @@ test("users see the tables whose topics they may read, with any write error", as
   const warehouse = new Warehouse({ store: new FolderStore(world.files, folder), url: `file://${folder}`, prefix: "" });
   const tables = new Tables({
     ...{ world, kafka, values: jsonValues },
-    versionsOf: (table) => new StoredVersions(warehouse, table),
+    versionsOf: (table) => new MetadataFileVersions(warehouse, table),
     commitIntervalMs: 1_000_000,
     committed: () => {},
   });

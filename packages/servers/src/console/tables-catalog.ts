@@ -2,9 +2,9 @@
 import { StartError } from "@samsa/commands/calling";
 import { serverUrl } from "@samsa/commands/connect-service";
 import { CatalogResponseError, CatalogUnreachableError, TablesService } from "@samsa/commands/tables-service";
-import type { SharedContext, SignedIn, TablesCatalog } from "@samsa/console/server";
+import type { SharedContext, SignedInUser, TablesCatalog } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
-import { accessTo } from "../http-security/access-to.ts";
+import { serverAccessFor } from "../http-security/access-to.ts";
 
 export interface ConsoleTablesOptions {
   /** May contain a login, which then all users share. */
@@ -23,8 +23,8 @@ export function tablesCatalogs(
 ): Pick<SharedContext, "tables" | "tablesFor"> {
   const url = serverUrl(written);
   if (url === null) throw new StartError("The address of the tables' catalog is invalid. Write http://localhost:8181");
-  const accessOf = accessTo(url, tls);
-  const catalogFor = (user?: SignedIn): TablesCatalog => {
+  const accessOf = serverAccessFor(url, tls);
+  const catalogFor = (user?: SignedInUser): TablesCatalog => {
     const service = new TablesService(url.origin, accessOf(user));
     return {
       address: address ?? service.address,

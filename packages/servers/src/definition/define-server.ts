@@ -41,7 +41,7 @@ export interface ServerDefinition<Settings = unknown> {
   /** Returns a warning if the cluster has data of this server. It is only called if the server does not run. */
   missing?(node: Node): string | undefined;
   /** The part of the server that runs in the node's process. Rejects with `StartError` or a system error. */
-  attach?(server: AttachedServer<Settings>): Attachment | Promise<Attachment>;
+  attach?(server: AttachedServer<Settings>): NodeAttachment | Promise<NodeAttachment>;
 }
 
 export interface StartOption extends SettingKey {
@@ -97,7 +97,7 @@ export interface AttachedServer<Settings> {
   send(message: object, connection?: Socket): void;
 }
 
-export interface Attachment {
+export interface NodeAttachment {
   /** If true, the process does not run until the attachment calls `start`. */
   readonly isOnDemand?: boolean;
   /** The port, if the node listens for the server and passes the connections on. */
@@ -123,6 +123,6 @@ export function addressKeys({ name }: Pick<ServerDefinition, "name">): Record<ke
 }
 
 /** Returns `missing` for a server that stores its data in this topic. */
-export function missingIfTopic(topic: string, warning: string): (node: Node) => string | undefined {
+export function missingServerIfTopicExists(topic: string, warning: string): (node: Node) => string | undefined {
   return (node) => (node.inspect()?.image.topics.topic(topic) === undefined ? undefined : warning);
 }

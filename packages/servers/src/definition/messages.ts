@@ -3,7 +3,7 @@
  * machine can read the arguments of a process.
  */
 import type { KafkaOptions } from "@samsa/client";
-import type { Voucher } from "@samsa/client/connections";
+import type { NodeCredential } from "@samsa/client/connections";
 import type { NodeLogin } from "@samsa/metadata/configuration";
 import type { ServerAddress } from "./define-server.ts";
 
@@ -42,7 +42,7 @@ export interface SetupMessage {
   readonly users:
     | { readonly brokers: string; readonly isEncrypted: boolean; readonly requiresLogin: boolean }
     | undefined;
-  readonly voucher: Voucher | undefined;
+  readonly voucher: NodeCredential | undefined;
   readonly routes: readonly LocalRoute[];
   /** The running servers among those that it uses, by name. */
   readonly siblings: ReadonlyMap<string, SiblingUrls>;

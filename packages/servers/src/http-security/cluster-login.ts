@@ -1,6 +1,6 @@
 /** Logs a user in to the cluster with a name and a password, by any mechanism that the cluster supports. */
 import { Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
-import { forwardedFor as proofOf, type Voucher } from "@samsa/client/connections";
+import { type NodeCredential, forwardedFor as proofOf } from "@samsa/client/connections";
 import { describeServers, parseTokenUserName } from "@samsa/commands/servers";
 import { silentLogger } from "@samsa/env";
 import { LoginError } from "./login-error.ts";
@@ -14,7 +14,7 @@ export interface Credentials {
   readonly forwardedFor?: string | undefined;
 }
 
-export interface LoggedIn {
+export interface LoginResult {
   /** The name of the user. For a delegation token it is that of its owner. */
   readonly name: string;
   /** To create further clients for the same user. */
@@ -26,13 +26,13 @@ export interface LoggedIn {
  * Rejects with `LoginError` if the cluster rejects the credentials, otherwise with the client's error. `before`: the
  * previous login, whose mechanism is tried first, because each failed attempt is logged by the cluster.
  */
-export type LogIn = (credentials: Credentials, before?: LoggedIn) => Promise<LoggedIn>;
+export type ClusterLoginFunction = (credentials: Credentials, before?: LoginResult) => Promise<LoginResult>;
 
 /**
  * `connection` returns how to connect to the cluster, and is called for each login. With `voucher`, ACLs for single
  * hosts apply to the user's address, otherwise to that of this machine.
  */
-export function clusterLogin(connection: () => KafkaOptions, voucher?: Voucher): LogIn {
+export function clusterLogin(connection: () => KafkaOptions, voucher?: NodeCredential): ClusterLoginFunction {
   // Mechanisms that do not send the password come first, and before them the one that worked last.
   let mechanisms = ["SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN"] as const as readonly (
     | "SCRAM-SHA-512"

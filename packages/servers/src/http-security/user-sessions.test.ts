@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka, KafkaError } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
-import type { LogIn } from "./cluster-login.ts";
+import type { ClusterLoginFunction } from "./cluster-login.ts";
 import { LoginError } from "./login-error.ts";
 import { UserSessions } from "./user-sessions.ts";
 
@@ -13,7 +13,7 @@ function setUp() {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("server");
   const cluster = { passwords: new Map([["anna", "secret"]]), isThere: true, logins: 0 };
-  const logIn: LogIn = async ({ name, password }) => {
+  const logIn: ClusterLoginFunction = async ({ name, password }) => {
     cluster.logins++;
     if (!cluster.isThere) throw new KafkaError("CONNECTION_FAILED", "Nobody is there.");
     if (cluster.passwords.get(name) !== password) throw new LoginError("WRONG_LOGIN", "Wrong.");

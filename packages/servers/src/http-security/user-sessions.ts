@@ -12,7 +12,7 @@
  */
 import { createHmac, randomBytes } from "node:crypto";
 import type { Clock } from "@samsa/env";
-import type { Credentials, LogIn } from "./cluster-login.ts";
+import type { ClusterLoginFunction, Credentials } from "./cluster-login.ts";
 import { FailedLogins } from "./failed-logins.ts";
 import { LoginError } from "./login-error.ts";
 import { LoggedInUser, type User } from "./user.ts";
@@ -22,7 +22,7 @@ const usersMax = 200;
 
 export interface UserSessionsOptions {
   readonly clock: Clock;
-  readonly logIn: LogIn;
+  readonly logIn: ClusterLoginFunction;
 }
 
 /** The user's client stays open at least until the session is disposed. */

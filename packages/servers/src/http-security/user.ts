@@ -1,7 +1,7 @@
 /** A user who has logged in to the cluster through one of Samsa's web servers. */
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import type { Clock } from "@samsa/env";
-import type { Credentials, LoggedIn, LogIn } from "./cluster-login.ts";
+import type { ClusterLoginFunction, Credentials, LoginResult } from "./cluster-login.ts";
 import { LoginError } from "./login-error.ts";
 
 /** How often the credentials are checked again: Kafka does not close existing connections when a password changes. */
@@ -24,9 +24,9 @@ export interface User {
 
 export interface UserOptions {
   readonly clock: Clock;
-  readonly logIn: LogIn;
+  readonly logIn: ClusterLoginFunction;
   readonly credentials: Credentials;
-  readonly loggedIn: LoggedIn;
+  readonly loggedIn: LoginResult;
   /** Called when the user's client is closed. */
   readonly left: () => void;
 }

@@ -1,13 +1,13 @@
 /** How a server connects to its node: as the node itself, and for its users. */
-import { shownAddress } from "@samsa/commands/terminal";
+import { formatAddress } from "@samsa/commands/terminal";
 import { nodeLogins, readListeners } from "@samsa/metadata/configuration";
 import type { SetupMessage } from "../definition/messages.ts";
 import type { LoginListener } from "../http-security/login-listener.ts";
-import { voucherOf } from "../http-security/voucher-of-node.ts";
+import { nodeCredentialOf } from "../http-security/voucher-of-node.ts";
 import { localHost } from "../settings/machine-name.ts";
 import type { ServerEnvironment } from "./node-server.ts";
 
-export async function connectionsOf(
+export async function nodeConnectionOptions(
   environment: ServerEnvironment,
   listener: LoginListener | undefined,
   actsAsNode: boolean,
@@ -20,7 +20,7 @@ export async function connectionsOf(
       isEncrypted: listener.isEncrypted,
       requiresLogin: listener.requiresLogin,
     },
-    voucher: voucherOf(node, config),
+    voucher: nodeCredentialOf(node, config),
     routes: node.listeners.map(({ advertised, host, port }) => ({
       advertised,
       local: { host: localHost(host), port },
@@ -42,5 +42,7 @@ async function ownConnection(environment: ServerEnvironment): Promise<SetupMessa
 }
 
 function addressOf({ node }: ServerEnvironment, listener: string): string {
-  return node.listeners.flatMap(({ name, advertised }) => (name === listener ? [shownAddress(advertised)] : [])).join();
+  return node.listeners
+    .flatMap(({ name, advertised }) => (name === listener ? [formatAddress(advertised)] : []))
+    .join();
 }

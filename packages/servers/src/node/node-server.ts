@@ -9,7 +9,7 @@ import type { ServerDescription, ServerState } from "@samsa/client/connections";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { sleep, type World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { type Attachment, addressKeys, type ServerAccess } from "../definition/define-server.ts";
+import { addressKeys, type NodeAttachment, type ServerAccess } from "../definition/define-server.ts";
 import type { FailureMessage, ListeningMessage, SetupMessage, SiblingUrls } from "../definition/messages.ts";
 import { CertificateOfNode } from "../http-security/certificate-of-node.ts";
 import { isFree } from "../process/free-ports.ts";
@@ -40,7 +40,7 @@ const portWait = { msMax: 2000, pollMs: 100 };
 export class NodeServer {
   readonly #planned: PlannedServer;
   readonly #environment: ServerEnvironment;
-  #attachment: Attachment = {};
+  #attachment: NodeAttachment = {};
   #process: ServerProcess | undefined;
   /** Settles when the first start of the current process has ended. */
   #starting: Promise<void> = Promise.resolve();
@@ -206,7 +206,7 @@ export class NodeServer {
     const { definition, address, settings, isRequired } = this.#planned;
     const { node } = this.#environment;
     const { listener, isHttps } = this.#access();
-    const { connectionsOf } = await import("./node-connections.ts");
+    const { nodeConnectionOptions } = await import("./node-connections.ts");
     if (listener?.withCertificate !== undefined)
       this.#certificate ??= CertificateOfNode.of(node, listener.withCertificate);
     const message: SetupMessage = {
@@ -216,7 +216,7 @@ export class NodeServer {
       hasCertificate: this.#certificate !== undefined,
       isPortOptional: definition.runsWithoutPort === true && (!isRequired || this.#state === "restarting"),
       siblings: await this.#siblings(),
-      ...(await connectionsOf(this.#environment, listener, definition.actsAsNode)),
+      ...(await nodeConnectionOptions(this.#environment, listener, definition.actsAsNode)),
       listening: this.#listeningServers(),
     };
     return { message, certificate: this.#certificate };

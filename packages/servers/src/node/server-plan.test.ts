@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Command } from "commander";
 import { checkedProperties } from "samsa/server-properties";
 import { planServers } from "./server-plan.ts";
-import { addServerOptions, flagsOf, requestOfOptions } from "./start-options.ts";
+import { addServerOptions, flagsOf, requestedServersOf } from "./start-options.ts";
 
 const oneNode = {
   "node.id": "1",
@@ -73,7 +73,7 @@ test("an option of a server sets its key and starts the server", () => {
   const start = new Command().exitOverride().configureOutput({ writeErr: () => {} });
   addServerOptions(start);
   start.parse("--secret-env A --secret-env B --functions udf --tables s3://lake --web".split(" "), { from: "user" });
-  const request = requestOfOptions(start.opts());
+  const request = requestedServersOf(start.opts());
   assert.deepEqual(request, {
     names: ["connect", "sql", "tables", "web"],
     overrides: ["samsa.connect.secret.env=A,B", "samsa.sql.functions=udf", "samsa.tables.location=s3://lake"],

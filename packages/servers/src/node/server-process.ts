@@ -8,7 +8,7 @@ import type { FailureMessage, MessageFromServer, SetupMessage } from "../definit
 import type { CertificateOfNode } from "../http-security/certificate-of-node.ts";
 import type { LogLevel } from "../process/log-lines.ts";
 import type { LogOptions } from "../process/log-options.ts";
-import { toNodeProcess } from "../process/node-process.ts";
+import { wrapChildProcess } from "../process/node-process.ts";
 import { serverProgram } from "../process/own-files.ts";
 import { readyMessage } from "../process/stop-on-signals.ts";
 import { type NodeProcess, Supervisor } from "../process/supervisor.ts";
@@ -85,7 +85,7 @@ export class ServerProcess {
     child.on("message", (message: MessageFromServer | typeof readyMessage) => this.#receive(child, message));
     child.once("exit", () => ended());
     child.once("error", () => ended());
-    const started = toNodeProcess(child);
+    const started = wrapChildProcess(child);
     return {
       ...started,
       ended: started.ended.then((ending) => {

@@ -5,7 +5,7 @@ import type { StartOption } from "../definition/define-server.ts";
 import { serverTable } from "../server-table.ts";
 import { allServers } from "./server-plan.ts";
 
-export interface ServerRequest {
+export interface RequestedServers {
   /** Names of servers, or `all`. */
   readonly names: readonly string[];
   /** As `key=value`. */
@@ -23,7 +23,7 @@ export function addServerOptions(start: Command): void {
 }
 
 /** `options`: as commander has parsed them. */
-export function requestOfOptions(options: object): ServerRequest {
+export function requestedServersOf(options: object): RequestedServers {
   const values = new Map(Object.entries(options));
   const names = values.get(allServers) === true ? [allServers] : [];
   const overrides: string[] = [];
@@ -36,7 +36,7 @@ export function requestOfOptions(options: object): ServerRequest {
 }
 
 /** Returns the flags that request the same servers from another `samsa start`, if it gets the overrides, too. */
-export function flagsOf({ names }: ServerRequest): readonly string[] {
+export function flagsOf({ names }: RequestedServers): readonly string[] {
   const hasFlag = (name: string) => serverTable.some((server) => server.name === name && server.flag !== undefined);
   return names.filter((name) => name === allServers || hasFlag(name)).map((name) => `--${name}`);
 }

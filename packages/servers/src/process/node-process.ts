@@ -11,7 +11,7 @@ export function startNodeProcess(node: number, args: readonly string[], format: 
   const child = spawnSamsa(["start", ...args, "--log-format", format], ["ignore", "pipe", "pipe", "ipc"]);
   passOn(child.stdout, process.stdout, (line) => withNode(node, line, format));
   passOn(child.stderr, process.stderr, (line) => withNode(node, line, "pretty"));
-  return toNodeProcess(child);
+  return wrapChildProcess(child);
 }
 
 /**
@@ -24,7 +24,7 @@ function spawnSamsa(args: readonly string[], stdio: StdioOptions): ChildProcess 
 }
 
 /** The child must have an IPC channel. */
-export function toNodeProcess(child: ChildProcess): NodeProcess {
+export function wrapChildProcess(child: ChildProcess): NodeProcess {
   return {
     ready: new Promise((resolve) => child.on("message", (message) => message === readyMessage && resolve())),
     ended: new Promise<ExitStatus>((resolve) => {

@@ -11,7 +11,7 @@ import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import { createLogLines, logToOutput } from "../process/log-lines.ts";
 import type { LogOptions } from "../process/log-options.ts";
 import { PortError, runServer } from "../server-setup/run-server.ts";
-import type { NodeChannel, Open, ServerSetup } from "../server-setup/setup.ts";
+import type { NodeChannel, ServerOpener, ServerSetup } from "../server-setup/setup.ts";
 import { serverTable } from "../server-table.ts";
 import { withLocalRoutes } from "./local-routes.ts";
 
@@ -36,7 +36,7 @@ export async function runAsSidecar({ name, log }: ProgramOptions): Promise<void>
   const logger = log === undefined ? logToNode() : logToOutput(log.logLevel, log.logFormat);
   try {
     // The bundler includes each file that matches, so no second list of servers is needed.
-    const { open } = (await import(`../${definition.folder}/open.ts`)) as { readonly open: Open };
+    const { open } = (await import(`../${definition.folder}/open.ts`)) as { readonly open: ServerOpener };
     const certificate = certificateFromNode();
     const message = await setupMessage();
     const setup = setupOf(name, message, message.hasCertificate ? await certificate : undefined, logger);

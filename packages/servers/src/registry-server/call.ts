@@ -4,8 +4,8 @@ import {
   type JsonObject,
   joinSubject,
   type Registry,
+  type RegistryContext,
   RegistryError,
-  type RegistryParts,
   splitSubject,
   storedSubject,
 } from "@samsa/registry/server";
@@ -33,7 +33,7 @@ export class RegistryCall {
     this.#body = body;
   }
 
-  get parts(): RegistryParts {
+  get parts(): RegistryContext {
     return this.registry.parts;
   }
 
@@ -91,7 +91,7 @@ export class RegistryCall {
 }
 
 /** Returns undefined for the latest version. Throws if the text is not a version. */
-export function versionIn(text: string): number | undefined {
+export function parseVersion(text: string): number | undefined {
   if (text === "latest" || text === "-1") return undefined;
   const version = /^\d+$/.test(text) ? Number(text) : 0;
   if (version >= 1 && version <= versionMax) return version;

@@ -1,5 +1,5 @@
 /** The schema registry of a node. */
-import { defineServer, missingIfTopic } from "../definition/define-server.ts";
+import { defineServer, missingServerIfTopicExists } from "../definition/define-server.ts";
 import { passwordAccess } from "../definition/password-access.ts";
 
 export const registryServer = defineServer({
@@ -12,7 +12,7 @@ export const registryServer = defineServer({
   actsAsNode: true,
   settings: () => ({}),
   access: passwordAccess("registry", "run samsa registry --command-config FILE, which uses a single user"),
-  missing: missingIfTopic(
+  missing: missingServerIfTopicExists(
     "_schemas",
     "The cluster has schemas, but this node runs no schema registry. Unless one runs elsewhere, records with a schema cannot be read or written. SQL, Connect and the console only find the registry of their own node. --registry starts it",
   ),

@@ -11,7 +11,7 @@ interface RegistrySession extends Disposable, ForwardedUser {
 }
 
 /** Another server of the same node. It has checked what its users may do. */
-export interface Sibling {
+export interface SiblingServer {
   readonly token: string;
   /** The node's own login, as other registries take it; undefined if the node has none with a password. */
   readonly authorization: string | undefined;
@@ -24,7 +24,7 @@ export type Authenticator = (request: FastifyRequest) => Promise<RegistrySession
 export function createAuthenticator(
   sessions: UserSessions | undefined,
   schemasTopic: string,
-  sibling?: Sibling,
+  sibling?: SiblingServer,
 ): Authenticator {
   if (sessions === undefined) return async () => ({ permissions: allPermissions, [Symbol.dispose]: () => {} });
   return async (request) => {

@@ -6,7 +6,7 @@ import { listenAt } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
 import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
 import { advertisedHost } from "../settings/machine-name.ts";
-import { createAuthenticator, type Sibling } from "./login.ts";
+import { createAuthenticator, type SiblingServer } from "./login.ts";
 import { registryProperties } from "./registry-properties.ts";
 import { createRegistryServer } from "./server.ts";
 
@@ -42,7 +42,7 @@ export async function open(
   };
 }
 
-function siblingOf(token: string, { sasl }: KafkaOptions): Sibling {
+function siblingOf(token: string, { sasl }: KafkaOptions): SiblingServer {
   const login = sasl !== undefined && "username" in sasl ? `${sasl.username}:${sasl.password}` : undefined;
   const authorization = login === undefined ? undefined : `Basic ${Buffer.from(login).toString("base64")}`;
   return { token, authorization };

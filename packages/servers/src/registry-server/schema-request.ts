@@ -12,7 +12,7 @@ const referencesMax = 1000;
  * Rejects unless the user has the permission for the subject, and may read those that the schema refers to. Otherwise
  * the response or its errors would reveal their content.
  */
-export async function permittedSchema(call: RegistryCall, permission: Permission): Promise<SchemaRequest> {
+export async function authorizeSchemaRequest(call: RegistryCall, permission: Permission): Promise<SchemaRequest> {
   const request = schemaRequest(call.body);
   await call.permissions.require(permission, [call.subject]);
   const references = request.references.map(({ subject }) => call.inContext(subject));

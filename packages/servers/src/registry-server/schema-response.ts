@@ -1,8 +1,8 @@
 /** Schemas as clients get them. */
-import type { IdentifiedSchema, RegistryParts, SchemaVersion } from "@samsa/registry/server";
+import type { RegistryContext, SchemaVersion, SchemaWithId } from "@samsa/registry/server";
 
 /** Like Confluent's registry, it leaves out what a schema does not have, and the type AVRO. */
-export function schemaContentResponse({ guid, content }: IdentifiedSchema, text = content.schema) {
+export function schemaContentResponse({ guid, content }: SchemaWithId, text = content.schema) {
   const { schemaType, references, metadata, ruleSet } = content;
   return {
     guid,
@@ -20,11 +20,7 @@ export function versionResponse({ subject, version, identified, isDeleted }: Sch
 }
 
 /** Returns the text in the requested format. Unknown formats are ignored, as by Confluent's registry. */
-export function formatSchemaText(
-  { known }: RegistryParts,
-  schema: IdentifiedSchema,
-  format: string | undefined,
-): string {
+export function formatSchemaText({ known }: RegistryContext, schema: SchemaWithId, format: string | undefined): string {
   const text = format === undefined || format === "" ? undefined : known.parsed(schema).textAs?.(format);
   return text ?? schema.content.schema;
 }

@@ -32,9 +32,9 @@ export function defineServerCommand<Options extends ServerCommandOptions>(
     const options = called.optsWithGlobals<Options>();
     process.title = definition.processTitle;
     const world = createRealWorld({ logger: logToOutput(options.logLevel, options.logFormat) });
-    const { setupOfFile } = await import("./setup-of-file.ts");
+    const { serverSetupFromFile } = await import("./setup-of-file.ts");
     const { requireFreePort, runServer } = await import("./run-server.ts");
-    const setup = await setupOfFile(options, definition.defaultPort, world);
+    const setup = await serverSetupFromFile(options, definition.defaultPort, world);
     await requireFreePort(definition, setup);
     await runServer(definition, setup, (context) => open(context, options));
     // An open IPC channel to the parent process would keep this process alive.

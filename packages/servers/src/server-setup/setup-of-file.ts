@@ -16,7 +16,7 @@ import type { ServerSetup } from "./setup.ts";
 const defaultHost = "127.0.0.1";
 
 /** Throws `StartError` if users' passwords would be sent unencrypted over the network. */
-export async function setupOfFile(
+export async function serverSetupFromFile(
   options: ServerCommandOptions,
   defaultPort: number,
   world: World,

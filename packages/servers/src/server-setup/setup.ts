@@ -2,7 +2,7 @@
 
 import type { Socket } from "node:net";
 import type { KafkaOptions } from "@samsa/client";
-import type { Voucher } from "@samsa/client/connections";
+import type { NodeCredential } from "@samsa/client/connections";
 import type { TlsOptions, World } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { ServerAddress } from "../definition/define-server.ts";
@@ -19,7 +19,7 @@ export interface NodeChannel {
 }
 
 /** Another server of the same node. */
-export interface Sibling extends SiblingUrls {
+export interface SiblingServer extends SiblingUrls {
   isListening(): boolean;
   /** The bearer token with which this server acts as the node there. */
   readonly token: string | undefined;
@@ -37,9 +37,9 @@ export interface ServerSetup extends ServerAddress {
   readonly users: { readonly connection: () => KafkaOptions; readonly requiresLogin: boolean };
   /** Undefined for HTTP without TLS. */
   readonly certificate: ServerCertificate | undefined;
-  readonly siblings: ReadonlyMap<string, Sibling>;
+  readonly siblings: ReadonlyMap<string, SiblingServer>;
   /** Lets the brokers trust the IP addresses that the server reports; undefined without a node. */
-  readonly voucher?: Voucher | undefined;
+  readonly voucher?: NodeCredential | undefined;
   /** Whether the server runs on while its port is in use. */
   readonly isPortOptional?: boolean;
   /** Undefined without a node. `certificate`: the node's, also if the server does not use it for HTTPS. */
@@ -63,10 +63,10 @@ export interface OpenServer {
   close(): Promise<void>;
 }
 
-export type Open = (context: ServerContext, settings: unknown) => Promise<OpenServer>;
+export type ServerOpener = (context: ServerContext, settings: unknown) => Promise<OpenServer>;
 
 /** The options of a client of the node's own registry. */
-export function registryOptionsOf({ url, token, tls }: Sibling): RegistryOptions {
+export function registryOptionsOf({ url, token, tls }: SiblingServer): RegistryOptions {
   const trusted = tls();
   return { url, ...(token === undefined ? {} : { token }), ...(trusted === undefined ? {} : { tls: trusted }) };
 }

@@ -1,5 +1,5 @@
 /** The URL of a server, and the message if it cannot listen there. */
-import { shownAddress } from "@samsa/commands/terminal";
+import { formatAddress } from "@samsa/commands/terminal";
 
 interface Endpoint {
   readonly host: string;
@@ -12,7 +12,7 @@ export function serverUrl(
   isHttps: boolean,
 ): string {
   const scheme = `${webSocketPath === undefined ? "http" : "ws"}${isHttps ? "s" : ""}`;
-  return `${scheme}://${shownAddress(endpoint)}${webSocketPath ?? ""}`;
+  return `${scheme}://${formatAddress(endpoint)}${webSocketPath ?? ""}`;
 }
 
 const reasons: Readonly<Record<string, readonly [reason: string, changed: keyof Endpoint]>> = {
@@ -30,5 +30,5 @@ export function portFailure(
   options: Readonly<Record<keyof Endpoint, string>>,
 ): string {
   const [reason, changed] = reasons[code] ?? [code, "host"];
-  return `The ${title} cannot listen on ${shownAddress(endpoint)}: ${reason}. Change the ${changed} with ${options[changed]}`;
+  return `The ${title} cannot listen on ${formatAddress(endpoint)}: ${reason}. Change the ${changed} with ${options[changed]}`;
 }

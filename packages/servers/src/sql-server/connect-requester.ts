@@ -6,10 +6,10 @@ import { ConnectService, serverUrl, WorkerResponseError } from "@samsa/commands/
 import { readProperties } from "@samsa/commands/properties";
 import type { SendToConnect } from "@samsa/sql";
 import { allPermissions, type Permissions } from "../connect-server/permissions.ts";
-import { visibleTo } from "../connect-server/viewer-responses.ts";
-import { accessTo } from "../http-security/access-to.ts";
+import { redactForViewer } from "../connect-server/viewer-responses.ts";
+import { serverAccessFor } from "../http-security/access-to.ts";
 import type { Credentials } from "../http-security/cluster-login.ts";
-import type { Sibling } from "../server-setup/setup.ts";
+import type { SiblingServer } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
 
 interface ConnectUser {
@@ -24,7 +24,7 @@ export type ConnectRequesterFactory = (user?: ConnectUser) => SendToConnect;
 /** Returns undefined if there is no worker. Throws `StartError` if its address is invalid. */
 export function connectRequesterFactory(
   { connect, commandConfig }: Pick<SqlServerOptions, "connect" | "commandConfig">,
-  sibling?: Sibling,
+  sibling?: SiblingServer,
 ): ConnectRequesterFactory | undefined {
   const inFile = commandConfig === undefined ? undefined : readProperties(commandConfig);
   // ksqlDB takes a list, and uses the first one.
@@ -37,11 +37,11 @@ export function connectRequesterFactory(
     const { permissions } = user ?? { permissions: allPermissions };
     return async (method, path, body) => {
       await permissions(method === "GET" ? "DESCRIBE" : "ALTER");
-      const service = new ConnectService(address, accessTo(url, sibling?.tls())(user?.credentials));
+      const service = new ConnectService(address, serverAccessFor(url, sibling?.tls())(user?.credentials));
       try {
         const response = await service.request(method, path, body);
         // With a login in the URL the worker does not know the user.
-        return method === "GET" ? await visibleTo(permissions, response) : response;
+        return method === "GET" ? await redactForViewer(permissions, response) : response;
       } catch (error) {
         if (!(error instanceof WorkerResponseError) || error.status !== 401) throw error;
         throw new Error(

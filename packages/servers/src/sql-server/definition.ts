@@ -1,6 +1,6 @@
 /** The SQL server of a node. */
 import { join } from "node:path";
-import { defineServer, missingIfTopic } from "../definition/define-server.ts";
+import { defineServer, missingServerIfTopicExists } from "../definition/define-server.ts";
 import { passwordAccess } from "../definition/password-access.ts";
 import { textOf } from "../settings/setting-values.ts";
 
@@ -37,7 +37,7 @@ export const sqlServer = defineServer<SqlSettings>({
     functions: textOf(properties, functionsKey),
   }),
   access: passwordAccess("sql", "run samsa sql server --command-config FILE, which uses a single user"),
-  missing: missingIfTopic(
+  missing: missingServerIfTopicExists(
     `_samsa-sql-${defaultServiceId}-statements`,
     "The cluster has SQL statements, but this node runs no SQL server. Unless one runs elsewhere, their queries do not run. --sql starts it",
   ),

@@ -10,7 +10,7 @@ import { registryOptions } from "./registry-options.ts";
 import { createSqlServer } from "./server.ts";
 import { createSqlRequester } from "./sql-requester.ts";
 import { createAuthenticator } from "./users/login.ts";
-import { readRules } from "./users/read-rules.ts";
+import { loadAcls } from "./users/read-rules.ts";
 
 export async function open(context: ServerContext, options: SqlServerOptions): Promise<OpenServer> {
   const { world, own, sessions, certificate, siblings, http } = context;
@@ -24,7 +24,7 @@ export async function open(context: ServerContext, options: SqlServerOptions): P
     stateDirectory: resolveFromCallerDirectory(options.stateDirectory),
     functions: options.functions === undefined ? [] : await loadCustomFunctions(options.functions),
     forwardQuery: createSqlRequester({ tls }),
-    readRules,
+    readRules: loadAcls,
     logger: world.logger,
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(registry === undefined ? {} : { registry }),

@@ -3,7 +3,7 @@ import { errorResponseOf } from "./failure.ts";
 import { delimited } from "./media-types.ts";
 import type { ResponseFormat } from "./send-items.ts";
 
-export const printedLines: ResponseFormat<string> = {
+export const printTopicFormat: ResponseFormat<string> = {
   mediaType: delimited,
   begin: "",
   item: (line) => `${line}\n`,

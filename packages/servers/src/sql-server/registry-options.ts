@@ -5,7 +5,7 @@
 import { readProperties } from "@samsa/commands/properties";
 import type { World } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
-import { registryOptionsOf, type Sibling } from "../server-setup/setup.ts";
+import { registryOptionsOf, type SiblingServer } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
 
 const prefix = "ksql.schema.registry.";
@@ -13,7 +13,7 @@ const prefix = "ksql.schema.registry.";
 /** Returns undefined if there is no registry. */
 export async function registryOptions(
   { registry, commandConfig }: SqlServerOptions,
-  sibling: Sibling | undefined,
+  sibling: SiblingServer | undefined,
   { files }: Pick<World, "files">,
 ): Promise<RegistryOptions | undefined> {
   if (sibling !== undefined) return registryOptionsOf(sibling);

@@ -5,7 +5,7 @@ import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { readSchemaPrefix } from "@samsa/registry/values";
 import { startNode } from "samsa";
-import { clusterValues, configuredRegistry } from "./cluster-values.ts";
+import { clusterRegistryValueReader, configuredRegistry } from "./cluster-values.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 /** The Avro integer 7 with schema 1. */
@@ -22,7 +22,7 @@ test("a record with a schema is decoded with the cluster's registry, with the no
     responseBytesMax: 10_000,
   });
   assert.equal(registered.status, 200);
-  const withoutLogin = clusterValues(kafka, { brokers: node.bootstrapServers }, world);
+  const withoutLogin = clusterRegistryValueReader(kafka, { brokers: node.bootstrapServers }, world);
   await assert.rejects(async () => withoutLogin.load(reference), /waits .* requires a password/);
   // In a mixed cluster, the first response can be from a broker of Apache Kafka, which reports no servers.
   const send = kafka.cluster.send.bind(kafka.cluster);
@@ -30,7 +30,7 @@ test("a record with a schema is decoded with the cluster's registry, with the no
     const response = (await send(...args)) as object;
     return args[0] === "any" ? { ...response, ofBroker: undefined } : response;
   });
-  const values = clusterValues(kafka, node.clientOptions, world);
+  const values = clusterRegistryValueReader(kafka, node.clientOptions, world);
   await values.load(reference);
   assert.partialDeepStrictEqual([values.hasRegistry, values.decode(reference)], [true, { plain: 7 }]);
 });
@@ -47,7 +47,7 @@ test("samsa.tables.registry takes precedence over the node's registry, which alo
 test("in a cluster without a registry, a record with a schema does not wait", async () => {
   await using node = await startNode();
   await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
-  const values = clusterValues(kafka, node.clientOptions, world);
+  const values = clusterRegistryValueReader(kafka, node.clientOptions, world);
   await values.load(reference);
   assert.deepEqual([values.hasRegistry, values.decode(reference)], [false, undefined]);
 });

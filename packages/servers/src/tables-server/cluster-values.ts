@@ -3,13 +3,13 @@
  * a registry, and without it a record with a schema becomes a row of nulls.
  */
 import type { Kafka, KafkaOptions } from "@samsa/client";
-import { listeningServer, ServerNotFoundError, serverKinds } from "@samsa/commands/servers";
+import { ServerNotFoundError, serverKinds, waitForServer } from "@samsa/commands/servers";
 import { messageOf, type World } from "@samsa/env";
 import { LakeError, registryValues, type ValueReader } from "@samsa/lake";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import { SchemaStore } from "@samsa/registry/values";
 import { isLoopback } from "../http-security/open-listener.ts";
-import { registryOptionsOf, type Sibling } from "../server-setup/setup.ts";
+import { registryOptionsOf, type SiblingServer } from "../server-setup/setup.ts";
 
 /** How long it is remembered that the cluster has no registry: binary records may look as if they had a schema. */
 const missingMs = 1000;
@@ -18,20 +18,20 @@ const missingMs = 1000;
  * `url`, the value of `samsa.tables.registry`, takes precedence: in the node's own registry, the same ids belong to other
  * schemas. If it names that registry, the node logs in with its token.
  */
-export function configuredRegistry(url: string | undefined, own: Sibling | undefined): RegistryOptions | undefined {
+export function configuredRegistry(url: string | undefined, own: SiblingServer | undefined): RegistryOptions | undefined {
   if (url === undefined) return own && registryOptionsOf(own);
   const originOf = (text: string) => URL.parse(text)?.origin.replace("//localhost", "//127.0.0.1");
   const isOwn = own !== undefined && [own.url, own.publicUrl].some((each) => originOf(each) === originOf(url));
   return isOwn ? registryOptionsOf(own) : { url };
 }
 
-export function valuesAt(options: RegistryOptions, world: World): ValueReader {
+export function valueReaderForRegistry(options: RegistryOptions, world: World): ValueReader {
   const api = new RegistryApi(world, world.logger, registrySettings(options, world.logger));
   return registryValues(new SchemaStore(api, world.clock));
 }
 
 /** `own`: the node's login. `load` rejects with `LakeError` while the cluster has a registry that is unusable. */
-export function clusterValues(kafka: Kafka, own: KafkaOptions, world: World): ValueReader {
+export function clusterRegistryValueReader(kafka: Kafka, own: KafkaOptions, world: World): ValueReader {
   let found: ValueReader | undefined;
   let searching: Promise<void> | undefined;
   let missingUntilMs = Number.NEGATIVE_INFINITY;
@@ -40,7 +40,7 @@ export function clusterValues(kafka: Kafka, own: KafkaOptions, world: World): Va
     if (found !== undefined || world.clock.monotonicMs() < missingUntilMs) return undefined;
     searching ??= findRegistry(kafka, own)
       .then((options) => {
-        found = options && valuesAt(options, world);
+        found = options && valueReaderForRegistry(options, world);
         missingUntilMs = world.clock.monotonicMs() + missingMs;
       })
       .finally(() => {
@@ -67,7 +67,7 @@ export function clusterValues(kafka: Kafka, own: KafkaOptions, world: World): Va
 async function findRegistry(kafka: Kafka, { sasl, tls }: KafkaOptions): Promise<RegistryOptions | undefined> {
   try {
     const search = { kind: serverKinds.registry, urlOption: "samsa.tables.registry" };
-    const server = await listeningServer(kafka, search).catch(async (error: unknown) => {
+    const server = await waitForServer(kafka, search).catch(async (error: unknown) => {
       if (!(error instanceof ServerNotFoundError) || error.reason !== "none") throw error;
       await refuseFencedBrokers(kafka);
       return undefined;

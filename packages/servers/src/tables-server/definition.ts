@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { Node, TopicTable } from "@samsa/broker";
 import type { CatalogSettings } from "@samsa/lake/catalog-settings";
-import { type AttachedServer, type Attachment, defineServer } from "../definition/define-server.ts";
+import { type AttachedServer, defineServer, type NodeAttachment } from "../definition/define-server.ts";
 import { passwordAccess } from "../definition/password-access.ts";
 import { numberOf, textOf } from "../settings/setting-values.ts";
 import { tablesCatalogKeys, tablesCatalogOf } from "../settings/tables-catalog.ts";
@@ -94,7 +94,7 @@ function tablesOf(node: Node): readonly TopicTable[] {
   return tables;
 }
 
-function attach({ node, address, isRequested, start, send }: AttachedServer<TablesSettings>): Attachment {
+function attach({ node, address, isRequested, start, send }: AttachedServer<TablesSettings>): NodeAttachment {
   let message: TopicsMessage = { kind: "table topics", tables: [] };
   let isAttached = false;
   node.tables.follow((tables) => {

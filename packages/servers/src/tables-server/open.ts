@@ -2,10 +2,10 @@
 
 import { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
-import { StoredVersions, Tables, type TableVersions } from "@samsa/lake";
+import { MetadataFileVersions, Tables, type TableVersions } from "@samsa/lake";
 import { listenAt } from "../http-security/api-server.ts";
 import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
-import { clusterValues, configuredRegistry, valuesAt } from "./cluster-values.ts";
+import { clusterRegistryValueReader, configuredRegistry, valueReaderForRegistry } from "./cluster-values.ts";
 import type { TablesSettings } from "./definition.ts";
 import { allowAnonymous, createAuthenticator } from "./login.ts";
 import type { MessageFromTables, TopicsMessage } from "./messages.ts";
@@ -24,7 +24,7 @@ export async function open(
   const tables = new Tables({
     ...{ world, kafka, commitIntervalMs, logDirectories },
     versionsOf: catalog === undefined ? openLocation(location, world) : openCatalog(catalog, world),
-    values: registry ? valuesAt(registry, world) : clusterValues(kafka, own, world),
+    values: registry ? valueReaderForRegistry(registry, world) : clusterRegistryValueReader(kafka, own, world),
     committed: ({ topicId }, offsets) =>
       node.send({ kind: "table written", topicId, offsets } satisfies MessageFromTables),
   });
@@ -52,5 +52,5 @@ export async function open(
 
 function openLocation(location: string, world: World): (table: string) => TableVersions {
   const warehouse = openWarehouse(location, world);
-  return (table) => new StoredVersions(warehouse, table);
+  return (table) => new MetadataFileVersions(warehouse, table);
 }

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, ObjectStoreError, silentLogger } from "@samsa/env";
-import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
+import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake";
 import { readTableRows } from "@samsa/lake/testing";
 import { FolderStore } from "@samsa/stores";
 import { type StartNodeOptions, startNode } from "samsa";
@@ -55,7 +55,7 @@ async function withTables(body: (location: Location) => Promise<void>, options: 
   const warehouse = new Warehouse({ store, url: `file://${folder}`, prefix: "" });
   const tables = new Tables({
     ...{ world, kafka, values: jsonValues },
-    versionsOf: (table) => new StoredVersions(warehouse, table),
+    versionsOf: (table) => new MetadataFileVersions(warehouse, table),
     commitIntervalMs: 1_000_000,
     committed: () => {},
   });
@@ -384,7 +384,7 @@ test("a node writes a table whose first partition is led by a node without table
     const written = Promise.withResolvers<void>();
     const tables = new Tables({
       ...{ world, kafka, values: jsonValues, commitIntervalMs: 0 },
-      versionsOf: (table) => new StoredVersions(warehouse, table),
+      versionsOf: (table) => new MetadataFileVersions(warehouse, table),
       committed: (_, offsets) => [...offsets.values()].includes(1) && written.resolve(),
     });
     const [topic] = await kafka.admin().topics.describe(["orders"]);

@@ -8,7 +8,7 @@ import { Kafka } from "@samsa/client";
 import { openTestWorker } from "@samsa/connect/testing";
 import { feeds } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
+import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake";
 import { openRegistry } from "@samsa/registry/server";
 import { openService } from "@samsa/sql";
 import { FolderStore } from "@samsa/stores";
@@ -24,7 +24,7 @@ import { createRegistryServer } from "../registry-server/server.ts";
 import { connectRequesterFactory } from "../sql-server/connect-requester.ts";
 import { createSqlServer } from "../sql-server/server.ts";
 import { createAuthenticator as sqlAuthenticator } from "../sql-server/users/login.ts";
-import { readRules } from "../sql-server/users/read-rules.ts";
+import { loadAcls } from "../sql-server/users/read-rules.ts";
 import { createAuthenticator as tablesAuthenticator } from "../tables-server/login.ts";
 import { createTablesServer } from "../tables-server/server.ts";
 import { KnownBrokers } from "../web-gateway/known-brokers.ts";
@@ -81,7 +81,7 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   const warehouse = new Warehouse({ store, url: `file://${store.location}`, prefix: "" });
   const tables = new Tables({
     ...{ world, kafka, values: jsonValues, commitIntervalMs: 1_000_000, committed: () => {} },
-    versionsOf: (table) => new StoredVersions(warehouse, table),
+    versionsOf: (table) => new MetadataFileVersions(warehouse, table),
   });
   stack.defer(() => tables.close());
   const catalog = await serve("tables", () =>
@@ -89,7 +89,7 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   );
 
   const stateDirectory = join(folder, "sql");
-  const engine = stack.use(await openService({ ...own, stateDirectory, readRules }));
+  const engine = stack.use(await openService({ ...own, stateDirectory, readRules: loadAcls }));
   const connectRequesterFor = connectRequesterFactory({ connect });
   await serve("sql", () =>
     createSqlServer({

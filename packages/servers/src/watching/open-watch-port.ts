@@ -1,6 +1,6 @@
 /** Opens the separate port for a node's metrics and health checks, if one is configured. */
 
-import { shownAddress } from "@samsa/commands/terminal";
+import { formatAddress } from "@samsa/commands/terminal";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { isLoopback, metricsRequireToken } from "../http-security/open-listener.ts";
 import { reachableHost } from "../settings/machine-name.ts";
@@ -42,7 +42,7 @@ export async function openMonitoringPort(
   const bound = server.address();
   const boundPort = typeof bound === "object" && bound !== null ? bound.port : port;
   return {
-    address: `http://${shownAddress({ host: reachableHost(host), port: boundPort })}/metrics`,
+    address: `http://${formatAddress({ host: reachableHost(host), port: boundPort })}/metrics`,
     close() {
       server.close();
       server.closeAllConnections();

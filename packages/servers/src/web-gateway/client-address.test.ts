@@ -1,7 +1,7 @@
 /** A browser client's address is added to its first request, however that is chunked. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { versionsMessage } from "@samsa/client/connections";
+import { apiVersionsCodec } from "@samsa/client/connections";
 import { decodeRequestHeader, encodeRequestFrame, Reader } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
@@ -23,7 +23,7 @@ for (const version of [3, 5]) {
       const frame = all.subarray(4, end);
       const { correlationId, clientId, bodyStart } = decodeRequestHeader(frame);
       assert.deepEqual([correlationId, clientId], [9, "shop"]);
-      assert.deepEqual(versionsMessage.decode(new Reader(frame, bodyStart), version), {
+      assert.deepEqual(apiVersionsCodec.decode(new Reader(frame, bodyStart), version), {
         ...message,
         ...(version < 5 && { clusterId: null, nodeId: -1 }),
         forwardedFor: "1 proof 10.0.0.7",

@@ -6,7 +6,7 @@
  * Clients begin with ApiVersions. Any other beginning is refused, because the browser client would have the gateway's
  * address.
  */
-import { versionsMessage } from "@samsa/client/connections";
+import { apiVersionsCodec } from "@samsa/client/connections";
 import { decodeRequestHeader, encodeRequestFrame, ProtocolError, Reader } from "@samsa/protocol";
 
 const bytesMax = 1024;
@@ -30,19 +30,19 @@ export class ClientAddressInjector {
     if (this.#received.length < end) return undefined;
     const frame = this.#received.subarray(lengthBytes, end);
     const { apiKey, apiVersion, correlationId, clientId, bodyStart } = decodeRequestHeader(frame);
-    const { flexibleFrom, highestVersion } = versionsMessage;
-    if (apiKey !== versionsMessage.apiKey || apiVersion < flexibleFrom || apiVersion > highestVersion)
+    const { flexibleFrom, highestVersion } = apiVersionsCodec;
+    if (apiKey !== apiVersionsCodec.apiKey || apiVersion < flexibleFrom || apiVersion > highestVersion)
       throw notVersions();
-    const message = versionsMessage.decode(new Reader(frame, bodyStart), apiVersion);
+    const message = apiVersionsCodec.decode(new Reader(frame, bodyStart), apiVersion);
     const introduced = { ...message, forwardedFor: this.#forwardedFor };
     return [
-      ...encodeRequestFrame(versionsMessage, apiVersion, correlationId, clientId, introduced),
+      ...encodeRequestFrame(apiVersionsCodec, apiVersion, correlationId, clientId, introduced),
       this.#received.subarray(end),
     ];
   }
 }
 
 function notVersions(): ProtocolError {
-  const { flexibleFrom, highestVersion } = versionsMessage;
+  const { flexibleFrom, highestVersion } = apiVersionsCodec;
   return new ProtocolError("", `the first request is not ApiVersions in versions ${flexibleFrom} to ${highestVersion}`);
 }

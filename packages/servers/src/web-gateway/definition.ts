@@ -2,7 +2,7 @@
 import type { Node } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { listOf } from "@samsa/commands/properties";
-import { type AttachedServer, type Attachment, defineServer } from "../definition/define-server.ts";
+import { type AttachedServer, defineServer, type NodeAttachment } from "../definition/define-server.ts";
 import { anyOrigin, readOrigins } from "../http-security/allowed-origins.ts";
 import { listenerForBrowsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
@@ -102,7 +102,7 @@ export function checkAccess(
     throw new StartError(`Passwords of users would be sent unencrypted. ${remedy}.`);
 }
 
-function attach({ node, access, send }: AttachedServer<WebSettings>): Attachment {
+function attach({ node, access, send }: AttachedServer<WebSettings>): NodeAttachment {
   let metrics: string | undefined;
   return {
     receive(message: MessageFromGateway) {

@@ -5,7 +5,7 @@
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, STATUS_CODES } from "node:http";
 import { type AddressInfo, isIP, type Socket } from "node:net";
-import { forwardedFor, noUser, type Voucher } from "@samsa/client/connections";
+import { forwardedFor, type NodeCredential, pendingLoginUser } from "@samsa/client/connections";
 import { foreignHost } from "@samsa/console/foreign-host";
 import { messageOf, type Network, type TlsOptions, type World } from "@samsa/env";
 import { WebSocketServer } from "ws";
@@ -41,7 +41,7 @@ export interface GatewayOptions {
    */
   readonly isBehindProxy: boolean;
   /** Lets the brokers trust the addresses of browser clients; undefined if the gateway has no node. */
-  readonly voucher?: Voucher | undefined;
+  readonly voucher?: NodeCredential | undefined;
   readonly limits?: Partial<GatewayLimits>;
 }
 
@@ -197,7 +197,7 @@ export class WebGateway implements AsyncDisposable {
     if (voucher === undefined) return undefined;
     const reported = isBehindProxy ? String(headers["x-forwarded-for"] ?? "").split(",") : [];
     const [address = ""] = [reported.at(-1)?.trim(), socket.remoteAddress].filter((each = "") => isIP(each) !== 0);
-    return new ClientAddressInjector(forwardedFor(voucher, { username: noUser, address }));
+    return new ClientAddressInjector(forwardedFor(voucher, { username: pendingLoginUser, address }));
   }
 
   async #connect(id: number | undefined): Promise<BrokerConnection | Refusal> {

@@ -11,7 +11,7 @@ import type { CreateType, DropType } from "../parser/statements/custom-types.ts"
 import type { InsertSelect } from "../parser/statements/insert.ts";
 import type { ControlQuery } from "../parser/statements/running-queries.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
 import { resolveType } from "../values/resolve-type.ts";
@@ -53,13 +53,13 @@ export interface StatementOutcome {
   readonly message: string;
   readonly queryId?: string;
   /** The topic of a new stream or table, with its WITH properties. */
-  readonly topic?: TopicOfSource;
+  readonly topic?: SourceTopic;
   readonly deletedTopic?: string;
   /** Those of the deleted topic in the registry. */
   readonly deletedSubjects?: readonly string[];
 }
 
-export interface TopicOfSource {
+export interface SourceTopic {
   readonly name: string;
   readonly properties: SourceProperties;
   /** Set if a query writes to the topic: a missing topic is created with as many partitions as this one. */
@@ -154,7 +154,7 @@ function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Ca
   if (catalogue.types.has(name.name)) {
     const message = `Type ${name.name} already exists.`;
     if (isIfNotExists) return { catalogue, message };
-    throw new Refusal(name, message);
+    throw new StatementError(name, message);
   }
   return {
     catalogue: { ...catalogue, types: withEntry(catalogue.types, name.name, type) },
@@ -166,7 +166,7 @@ function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): Stateme
   if (!catalogue.types.has(name.name)) {
     const message = `Type ${name.name} does not exist.`;
     if (isIfExists) return { catalogue, message };
-    throw new Refusal(name, message);
+    throw new StatementError(name, message);
   }
   return {
     catalogue: { ...catalogue, types: withoutEntry(catalogue.types, name.name) },

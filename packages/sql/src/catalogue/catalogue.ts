@@ -4,7 +4,7 @@
  */
 import { nearestName } from "../parser/nearest-name.ts";
 import type { Name } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { Source } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
@@ -34,7 +34,7 @@ export function findSource(name: Name, { sources }: Catalogue): Source {
   const nearest = nearestName(name.name, sources.keys());
   const hint =
     nearest === undefined ? "SHOW STREAMS and SHOW TABLES list the existing ones." : `Did you mean ${nearest}?`;
-  throw new Refusal(name, `Stream or table ${name.name} does not exist. ${hint}`);
+  throw new StatementError(name, `Stream or table ${name.name} does not exist. ${hint}`);
 }
 
 /** Throws a Refusal that suggests the closest id if there is no such query. */
@@ -43,7 +43,7 @@ export function findQuery(id: Name, { queries }: Catalogue): PersistentQuery {
   if (query !== undefined) return query;
   const nearest = nearestName(id.name, queries.keys());
   const hint = nearest === undefined ? "SHOW QUERIES lists the running ones." : `Did you mean ${nearest}?`;
-  throw new Refusal(id, `Query ${id.name} does not exist. ${hint}`);
+  throw new StatementError(id, `Query ${id.name} does not exist. ${hint}`);
 }
 
 /** The queries that read the source, and those that write to it. */

@@ -2,7 +2,7 @@
 import type { AlterSource, DropSource } from "../parser/statements/change-source.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { pseudoColumnNames } from "../plan/read-source.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { Source, SourceColumn } from "../sources/source.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, queriesOf, withEntry, withoutEntry } from "./catalogue.ts";
@@ -16,17 +16,17 @@ export function alterSource(
   const source = findSource(name, catalogue);
   checkKind(source, kind, { name });
   if (source.isReadOnly)
-    throw new Refusal(name, `${source.name} is read-only, because it was created with CREATE SOURCE.`);
+    throw new StatementError(name, `${source.name} is read-only, because it was created with CREATE SOURCE.`);
   if (queriesOf(source, catalogue).writers.length > 0)
-    throw new Refusal(
+    throw new StatementError(
       name,
       `${source.name} is the result of a query. Use CREATE OR REPLACE ${kind} … AS SELECT to add columns.`,
     );
   const columns = addedColumns.map((definition): SourceColumn => {
     const { name: column, role, dataType } = definition;
-    if (role !== undefined) throw new Refusal(definition, "ADD COLUMN can only add value columns.");
+    if (role !== undefined) throw new StatementError(definition, "ADD COLUMN can only add value columns.");
     if (pseudoColumnNames.has(column.name) || source.columns.some((each) => each.name === column.name))
-      throw new Refusal(column, `${source.name} already has a column ${column.name}.`);
+      throw new StatementError(column, `${source.name} already has a column ${column.name}.`);
     return { name: column.name, type: context.resolveType(dataType), role: "value" };
   });
   const changed: Source = { ...source, columns: [...source.columns, ...columns] };
@@ -49,7 +49,7 @@ export function dropSource(
   const source = findSource(name, catalogue);
   checkKind(source, kind, { name });
   if (isTopicDeleted && source.isReadOnly)
-    throw new Refusal(
+    throw new StatementError(
       name,
       `${source.name} is read-only, so its topic cannot be deleted. Use DROP without DELETE TOPIC.`,
     );
@@ -58,7 +58,7 @@ export function dropSource(
   const others = [...new Set([...readers, ...writers])].filter((query) => !makers.includes(query));
   if (others.length > 0) {
     const ids = others.map(({ id }) => id).join(", ");
-    throw new Refusal(name, `${source.name} is used by ${ids}. TERMINATE these queries first.`);
+    throw new StatementError(name, `${source.name} is used by ${ids}. TERMINATE these queries first.`);
   }
   const queries = makers.reduce((all, { id }) => withoutEntry(all, id), new Map(catalogue.queries));
   const subjects = [source.keyFormat, source.valueFormat].flatMap(({ schemas }) => schemas?.name ?? []);
@@ -70,5 +70,5 @@ export function dropSource(
 }
 
 function checkKind(source: Source, kind: Source["kind"], { name }: Pick<DropSource, "name">): void {
-  if (source.kind !== kind) throw new Refusal(name, `${source.name} is a ${source.kind.toLowerCase()}.`);
+  if (source.kind !== kind) throw new StatementError(name, `${source.name} is a ${source.kind.toLowerCase()}.`);
 }

@@ -4,7 +4,7 @@ import type { Select } from "../parser/select.ts";
 import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { planSelect } from "../plan/plan-select.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { Source } from "../sources/source.ts";
 import type { ApplyOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, queriesOf, withEntry } from "./catalogue.ts";
@@ -25,10 +25,10 @@ export function createSource(
   if (old !== undefined && !isReplacing) {
     const message = `The ${old.kind.toLowerCase()} ${name.name} already exists.`;
     if (isIfNotExists) return { catalogue, message };
-    throw new Refusal(name, `${message} Use CREATE OR REPLACE ${kind} to change it.`);
+    throw new StatementError(name, `${message} Use CREATE OR REPLACE ${kind} to change it.`);
   }
   if (isReplacing && (create.isReadOnly || old?.isReadOnly === true))
-    throw new Refusal(
+    throw new StatementError(
       name,
       `${name.name} cannot be replaced, because it was created with CREATE SOURCE. DROP it first.`,
     );
@@ -36,7 +36,10 @@ export function createSource(
   const { source, properties } = defineSource(create, context, options.formats);
   if (old !== undefined) {
     if (queriesOf(old, catalogue).writers.length > 0)
-      throw new Refusal(name, `${name.name} is the result of a query. Use CREATE OR REPLACE ${kind} … AS SELECT.`);
+      throw new StatementError(
+        name,
+        `${name.name} is the result of a query. Use CREATE OR REPLACE ${kind} … AS SELECT.`,
+      );
     checkReplacedSource(old, source, name);
   }
   const queries =
@@ -106,7 +109,10 @@ function createAs(
   const { source, properties, plan: planned, time } = derived;
   if (old !== undefined) {
     if (writer === undefined || others.length > 0)
-      throw new Refusal(name, `${name.name} is not the result of a single query, so it cannot be replaced by one.`);
+      throw new StatementError(
+        name,
+        `${name.name} is not the result of a single query, so it cannot be replaced by one.`,
+      );
     checkReplacedSource(old, source, name);
     checkReplacedQuery(writer.plan.step, planned.step, name);
   }

@@ -10,7 +10,7 @@ import type { Node } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { pseudoColumnNames, relationOf } from "../plan/read-source.ts";
 import { rowTime } from "../plan/row-time.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn, type SourceColumnRole } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { typeText, varchar } from "../values/sql-type.ts";
@@ -23,17 +23,20 @@ export function defineSource(
   const { kind, name, columns: definitions, isReadOnly } = create;
   const properties = readSourceProperties(create.properties);
   if (definitions.length === 0)
-    throw new Refusal(name, `${name.name} needs columns. They are only inferred for JSON, AVRO, JSON_SR and PROTOBUF.`);
+    throw new StatementError(
+      name,
+      `${name.name} needs columns. They are only inferred for JSON, AVRO, JSON_SR and PROTOBUF.`,
+    );
   const written = definitions.map((definition) => columnOf(definition, create, context));
   checkColumns(written, create);
   // Key columns first, as in SELECT *. INSERT without column names relies on this order.
   const columns = [...columnsOf({ columns: written }, "key"), ...written.filter(({ role }) => role !== "key")];
   const { topic, window, envelope } = properties;
   if (topic === undefined)
-    throw new Refusal(name, `${name.name} needs a topic: add WITH (KAFKA_TOPIC = '…') after the columns.`);
+    throw new StatementError(name, `${name.name} needs a topic: add WITH (KAFKA_TOPIC = '…') after the columns.`);
   const valueFormat = properties.valueFormat ?? defaults.value;
   if (valueFormat === undefined)
-    throw new Refusal(name, `${name.name} needs a format: add VALUE_FORMAT = 'JSON', or another one, to WITH.`);
+    throw new StatementError(name, `${name.name} needs a format: add VALUE_FORMAT = 'JSON', or another one, to WITH.`);
   const hasKey = columns.some(({ role }) => role === "key");
   const source: Source = {
     name: name.name,
@@ -56,9 +59,9 @@ export function defineSource(
     ...timestampOf(properties),
   };
   if (!hasKey && window !== undefined)
-    throw new Refusal(name, `${name.name} has windows in its keys, but no key column.`);
+    throw new StatementError(name, `${name.name} has windows in its keys, but no key column.`);
   if (envelope !== undefined && valueFormat !== "JSON" && !isRegistryFormat(valueFormat))
-    throw new Refusal(name, `ENVELOPE needs the format JSON, AVRO, JSON_SR or PROTOBUF, not ${valueFormat}.`);
+    throw new StatementError(name, `ENVELOPE needs the format JSON, AVRO, JSON_SR or PROTOBUF, not ${valueFormat}.`);
   checkFormats(source, name);
   if (source.timestamp !== undefined) rowTime(source.timestamp, relationOf(source, source.name), context, name);
   return { source, properties };
@@ -137,7 +140,7 @@ export function checkFormats(source: Source, node: Node): void {
     try {
       formatOf(part === "key" ? source.keyFormat : source.valueFormat, columns, part);
     } catch (error) {
-      throw Error.isError(error) ? new Refusal(node, error.message) : error;
+      throw Error.isError(error) ? new StatementError(node, error.message) : error;
     }
   }
 }
@@ -147,14 +150,20 @@ const headersType = "ARRAY<STRUCT<`KEY` STRING, `VALUE` BYTES>>";
 function columnOf(definition: ColumnDefinition, { kind }: CreateSource, context: PlanContext): SourceColumn {
   const { name, role } = definition;
   const type = context.resolveType(definition.dataType);
-  if (pseudoColumnNames.has(name.name)) throw new Refusal(name, `${name.name} is the name of a pseudo column.`);
+  if (pseudoColumnNames.has(name.name)) throw new StatementError(name, `${name.name} is the name of a pseudo column.`);
   const expected = kind === "STREAM" ? "KEY" : "PRIMARY KEY";
   if ((role === "KEY" || role === "PRIMARY KEY") && role !== expected)
-    throw new Refusal(name, `The key column of a ${kind.toLowerCase()} must be marked ${expected}, not ${role}.`);
+    throw new StatementError(
+      name,
+      `The key column of a ${kind.toLowerCase()} must be marked ${expected}, not ${role}.`,
+    );
   if (role === "HEADERS" && typeText(type) !== headersType)
-    throw new Refusal(name, `A column with all headers must have the type ARRAY<STRUCT<key STRING, value BYTES>>.`);
+    throw new StatementError(
+      name,
+      `A column with all headers must have the type ARRAY<STRUCT<key STRING, value BYTES>>.`,
+    );
   if (typeof role === "object" && type.kind !== "BYTES")
-    throw new Refusal(name, "A column with one header must have the type BYTES.");
+    throw new StatementError(name, "A column with one header must have the type BYTES.");
   return { name: name.name, type, role: roleOf(role) };
 }
 
@@ -168,20 +177,20 @@ function checkColumns(columns: readonly SourceColumn[], { kind, name, columns: d
   const names = new Set<string>();
   for (const [index, column] of columns.entries()) {
     if (names.has(column.name))
-      throw new Refusal(definitions[index] ?? name, `${name.name} has the column ${column.name} twice.`);
+      throw new StatementError(definitions[index] ?? name, `${name.name} has the column ${column.name} twice.`);
     names.add(column.name);
   }
   if (kind === "TABLE" && !columns.some(({ role }) => role === "key"))
-    throw new Refusal(
+    throw new StatementError(
       name,
       `A table needs a key: mark a column as PRIMARY KEY, for example (id ${typeText(varchar)} PRIMARY KEY, …).`,
     );
   const single = columns.flatMap(({ role }) => (typeof role === "object" ? [role.header] : []));
   const twice = single.find((header, index) => single.indexOf(header) !== index);
-  if (twice !== undefined) throw new Refusal(name, `${name.name} has two columns for the header '${twice}'.`);
+  if (twice !== undefined) throw new StatementError(name, `${name.name} has two columns for the header '${twice}'.`);
   const headers = columns.filter(({ role }) => role === "headers");
   if (headers.length > 1 || (headers.length === 1 && columns.some(({ role }) => typeof role === "object")))
-    throw new Refusal(
+    throw new StatementError(
       name,
       `${name.name} can have either one column with all headers, or columns with one header each.`,
     );

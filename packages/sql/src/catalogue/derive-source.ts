@@ -4,18 +4,18 @@ import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { InsertSelect } from "../parser/statements/insert.ts";
 import type { Node } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { type PlannedQuery, planSelect, type ResultColumn, readsDatabase } from "../plan/plan-select.ts";
+import { type PlannedQuery, planSelect, type ResultColumn, readsChangeEvents } from "../plan/plan-select.ts";
 import { rowTime } from "../plan/row-time.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { type Conversion, castOf, identityConversion } from "../values/casts.ts";
 import { typeOfDecimal } from "../values/decimals.ts";
-import { insertLosses } from "../values/insert-losses.ts";
+import { lossyInsertWarnings } from "../values/insert-losses.ts";
 import { type SqlType, typeText } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { wideningOf } from "../values/widening.ts";
+import { wideningConversion } from "../values/widening.ts";
 import {
   checkFormats,
   type DefaultFormats,
@@ -43,8 +43,12 @@ export function deriveSource(
   checkKind(create, query, plan);
   const properties = readSourceProperties(create.properties);
   if (properties.window !== undefined)
-    throw new Refusal(name, "WINDOW_TYPE is only allowed for existing topics. Here the query defines the window.");
-  if (properties.envelope !== undefined) throw new Refusal(name, "ENVELOPE is only allowed for existing topics.");
+    throw new StatementError(
+      name,
+      "WINDOW_TYPE is only allowed for existing topics. Here the query defines the window.",
+    );
+  if (properties.envelope !== undefined)
+    throw new StatementError(name, "ENVELOPE is only allowed for existing topics.");
   const columns: SourceColumn[] = [
     ...plan.keys.map((column) => ({ ...column, role: "key" as const })),
     ...plan.columns.map((column) => ({ ...column, role: "value" as const })),
@@ -57,7 +61,7 @@ export function deriveSource(
     columns,
     topic,
     ...withSchemas(derivedFormats({ ...properties, columns }, plan, [create, query], context, formats), topic, formats),
-    ...(readsDatabase(query, context) ? { isOfDatabase: true } : {}),
+    ...(readsChangeEvents(query, context) ? { isOfDatabase: true } : {}),
     ...(plan.window === undefined ? {} : { window: plan.window }),
     ...timestampOf(properties),
   };
@@ -76,14 +80,14 @@ function derivedFormats(
   const { source, version } = context;
   const first = source(from.name);
   if (properties.isWrapped !== undefined && columns.length > 1)
-    throw new Refusal(name, "WRAP_SINGLE_VALUE requires a value with a single column.");
+    throw new StatementError(name, "WRAP_SINGLE_VALUE requires a value with a single column.");
   if (
     keys.length === 0 &&
     properties.keyFormat !== undefined &&
     properties.keyFormat !== "NONE" &&
     properties.keyFormat !== properties.valueFormat
   )
-    throw new Refusal(name, `${name.name} has no key column, so KEY_FORMAT is not allowed.`);
+    throw new StatementError(name, `${name.name} has no key column, so KEY_FORMAT is not allowed.`);
   const defaultKey = version === 1 ? "KAFKA" : (defaults.key ?? "KAFKA");
   const ownKey = first.isOfDatabase === true && keys.length > 0 ? readableKeyFormat(keys) : first.keyFormat.name;
   const keptKey = ownKey === "NONE" && keys.length > 0 ? defaultKey : ownKey;
@@ -108,10 +112,10 @@ function readableKeyFormat(keys: readonly ResultColumn[]): "KAFKA" | "JSON" {
 
 function checkKind({ kind, name }: CreateSource, query: Select, plan: PlannedQuery): void {
   if (query.orderBy.length > 0 || query.limit !== undefined)
-    throw new Refusal(query, "ORDER BY and LIMIT are only allowed in pull queries.");
+    throw new StatementError(query, "ORDER BY and LIMIT are only allowed in pull queries.");
   if (plan.kind === kind) return;
-  if (kind === "STREAM") throw new Refusal(name, "The result of this query is a table. Use CREATE TABLE.");
-  throw new Refusal(name, "The result of this query is a stream. Use CREATE STREAM, or add GROUP BY.");
+  if (kind === "STREAM") throw new StatementError(name, "The result of this query is a table. Use CREATE TABLE.");
+  throw new StatementError(name, "The result of this query is a stream. Use CREATE STREAM, or add GROUP BY.");
 }
 
 function timeOf(source: Source, context: PlanContext, node: Node): Pick<DerivedSource, "time"> {
@@ -130,14 +134,14 @@ function timeOf(source: Source, context: PlanContext, node: Node): Pick<DerivedS
 export function planInsert(insert: InsertSelect, target: Source, context: PlanContext): PlannedQuery {
   const { into, query } = insert;
   if (target.isReadOnly)
-    throw new Refusal(into, `${target.name} is read-only, because it was created with CREATE SOURCE.`);
+    throw new StatementError(into, `${target.name} is read-only, because it was created with CREATE SOURCE.`);
   if (target.envelope !== undefined)
-    throw new Refusal(into, `${target.name} is read-only, because it has an ENVELOPE.`);
+    throw new StatementError(into, `${target.name} is read-only, because it has an ENVELOPE.`);
   if (target.kind === "TABLE")
-    throw new Refusal(into, `INSERT INTO … SELECT requires a stream, but ${target.name} is a table.`);
+    throw new StatementError(into, `INSERT INTO … SELECT requires a stream, but ${target.name} is a table.`);
   const plan = planSelect(query, context, target.name);
   if (plan.kind === "TABLE")
-    throw new Refusal(query, `The result of this query is a table, but ${target.name} is a stream.`);
+    throw new StatementError(query, `The result of this query is a table, but ${target.name} is a stream.`);
   const [keys, values] = [columnsOf(target, "key"), columnsOf(target, "value")];
   conversionsTo(keys, plan.keys, "key", target, query);
   const given = plan.columns.map((column, index) => withTypeOfLiteral(column, plan.step.columns[index], values[index]));
@@ -149,7 +153,8 @@ export function planInsert(insert: InsertSelect, target: Source, context: PlanCo
       return value === null ? null : (conversions[index] ?? identityConversion)(value);
     };
     if (conversions[index] === identityConversion) return column;
-    const lossesOf = (row: Row) => insertLosses(column.evaluate(row), column.type, type, values[index]?.name ?? "");
+    const lossesOf = (row: Row) =>
+      lossyInsertWarnings(column.evaluate(row), column.type, type, values[index]?.name ?? "");
     return { ...column, type, evaluate, lossesOf: typeText(type).includes("STRUCT<") ? lossesOf : undefined };
   });
   return { ...plan, step: { ...plan.step, columns } };
@@ -180,12 +185,12 @@ function conversionsTo(
 ): readonly Conversion[] {
   const conversions = needed.flatMap(({ name, type }, index): Conversion[] => {
     const column = given[index];
-    const fits = column?.name === name && wideningOf(column.range ?? column.type, type) !== undefined;
+    const fits = column?.name === name && wideningConversion(column.range ?? column.type, type) !== undefined;
     const convert = fits ? castOf(column.type, type) : undefined;
     return convert === undefined ? [] : [convert];
   });
   if (given.length === needed.length && conversions.length === needed.length) return conversions;
-  throw new Refusal(
+  throw new StatementError(
     node,
     `The ${part} of ${target.name} has the columns ${columnList(needed)}, but this query returns ${columnList(given)}.`,
   );

@@ -4,7 +4,7 @@
  */
 import { parseStatements } from "../parser/read-statements.ts";
 import type { Statement } from "../parser/statement.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { insertQueryId } from "./apply-statement.ts";
 import type { Catalogue } from "./catalogue.ts";
 
@@ -14,7 +14,7 @@ export class OutdatedSources {
   /** The reason, by the id of an INSERT INTO query that only other servers know. */
   readonly #unknownInserts = new Map<string, string>();
 
-  /** Throws a Refusal if servers that can execute all statements might not be able to execute this one. */
+  /** Throws a StatementError if servers that can execute all statements might not be able to execute this one. */
   check(statement: Statement): void {
     if (statement.type !== "create source" && statement.type !== "drop source") return;
     const own = this.#reasons.get(statement.name.name);
@@ -24,7 +24,7 @@ export class OutdatedSources {
     // Any other source may be read by a query that this server does not know.
     const reason = isDrop ? [...this.#reasons.values(), ...this.#unknownInserts.values()][0] : own;
     if (reason !== undefined)
-      throw new Refusal(statement.name, `${statement.name.name} cannot be changed on this server. ${reason}`);
+      throw new StatementError(statement.name, `${statement.name.name} cannot be changed on this server. ${reason}`);
   }
 
   /**

@@ -2,32 +2,32 @@
 
 import type { Node } from "../parser/tree.ts";
 import type { Step } from "../plan/steps.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
 import { isSameType } from "../values/sql-type.ts";
 
 export function checkReplacedSource(old: Source, next: Source, node: Node): void {
   if (old.kind !== next.kind)
-    throw new Refusal(node, `${old.name} is a ${old.kind.toLowerCase()}, which cannot be changed.`);
+    throw new StatementError(node, `${old.name} is a ${old.kind.toLowerCase()}, which cannot be changed.`);
   if (old.topic !== next.topic)
-    throw new Refusal(node, `The topic of ${old.name} cannot be changed from ${old.topic}.`);
-  if (old.envelope !== next.envelope) throw new Refusal(node, `The ENVELOPE of ${old.name} cannot be changed.`);
+    throw new StatementError(node, `The topic of ${old.name} cannot be changed from ${old.topic}.`);
+  if (old.envelope !== next.envelope) throw new StatementError(node, `The ENVELOPE of ${old.name} cannot be changed.`);
   for (const part of ["key", "value"] as const) {
     const formats = part === "key" ? [old.keyFormat, next.keyFormat] : [old.valueFormat, next.valueFormat];
     const columns = columnsOf(next, part);
     const before = columnsOf(old, part);
     if (before.length > 0 && formats[0]?.name !== formats[1]?.name)
-      throw new Refusal(node, `The ${part} format of ${old.name} cannot be changed from ${formats[0]?.name}.`);
+      throw new StatementError(node, `The ${part} format of ${old.name} cannot be changed from ${formats[0]?.name}.`);
     for (const [index, column] of before.entries()) {
       const other = columns[index];
       if (other === undefined || other.name !== column.name || !isSameType(other.type, column.type))
-        throw new Refusal(
+        throw new StatementError(
           node,
           `Column ${column.name} of ${old.name} cannot be changed or moved. Add new columns at the end.`,
         );
     }
     if (part === "key" && columns.length > before.length)
-      throw new Refusal(node, `The key of ${old.name} cannot be changed.`);
+      throw new StatementError(node, `The key of ${old.name} cannot be changed.`);
   }
 }
 
@@ -35,7 +35,7 @@ export function checkReplacedSource(old: Source, next: Source, node: Node): void
 export function checkReplacedQuery(old: Step, next: Step, node: Node): void {
   const [before, after] = [keptSteps(old), keptSteps(next)];
   if (before.length === after.length && before.every((text, index) => text === after[index])) return;
-  throw new Refusal(
+  throw new StatementError(
     node,
     "CREATE OR REPLACE can only add columns and change WHERE. For another source, key, join or group create a new stream or table.",
   );

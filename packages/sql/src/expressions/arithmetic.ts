@@ -5,7 +5,7 @@
 
 import { powerOfTen } from "@samsa/values";
 import type { Infix, Prefix } from "../parser/expression-tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { type BigintValue, bigintOperators, fittedInt } from "../values/bigints.ts";
 import { divideRounded, rescale } from "../values/decimals.ts";
 import { precisionMax, withinLimits } from "../values/limits.ts";
@@ -44,12 +44,15 @@ export function compileArithmetic(
   right: CompiledExpression,
 ): CompiledExpression {
   const [leftType, rightType] = [left.type, right.type];
-  if (leftType === null || rightType === null) throw new Refusal(node, `${operator} with NULL is always NULL.`);
+  if (leftType === null || rightType === null) throw new StatementError(node, `${operator} with NULL is always NULL.`);
   if (operator === "+" && leftType.kind === "VARCHAR" && rightType.kind === "VARCHAR") {
     return operation(varchar, left, right, (one: string, other: string) => withinLimits(one + other));
   }
   if (!isNumber(leftType) || !isNumber(rightType)) {
-    throw new Refusal(node, `${operator} requires numbers, not ${typeText(leftType)} and ${typeText(rightType)}.`);
+    throw new StatementError(
+      node,
+      `${operator} requires numbers, not ${typeText(leftType)} and ${typeText(rightType)}.`,
+    );
   }
   const [leftDecimal, rightDecimal] = [asDecimal(leftType), asDecimal(rightType)];
   if (leftDecimal === undefined || rightDecimal === undefined) {
@@ -132,7 +135,7 @@ function decimalOperation(
 /** Each operation adds digits, so a long product could otherwise get a precision that takes forever to calculate. */
 function decimal(node: Infix, precision: number, scale: number): SqlType {
   if (precision > precisionMax) {
-    throw new Refusal(
+    throw new StatementError(
       node,
       `This DECIMAL would have ${precision} digits, but the limit is ${precisionMax}. Reduce them with CAST.`,
     );
@@ -142,7 +145,7 @@ function decimal(node: Infix, precision: number, scale: number): SqlType {
 
 export function compileSign(node: Prefix, value: CompiledExpression): CompiledExpression {
   if (value.type === null || !isNumber(value.type)) {
-    throw new Refusal(
+    throw new StatementError(
       node,
       `${node.operator} requires a number${value.type === null ? "" : `, not ${typeText(value.type)}`}.`,
     );

@@ -1,6 +1,6 @@
 /** CASE: the first branch whose condition is true. The other branches are not evaluated. */
 import type { Case } from "../parser/expression-tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { cachedOperand } from "./cached-operand.ts";
 import { coerce, commonType } from "./coerce.ts";
 import { compileComparison } from "./comparisons.ts";
@@ -18,7 +18,8 @@ export function compileCase(node: Case, { subject, whens, results, otherwise }: 
   const all = [...results, otherwise ?? compiledLiteral(null, null)];
   const nodes = [...node.branches.map(({ result }) => result), node.otherwise ?? node];
   const type = commonType(all, nodes);
-  if (type === null) throw new Refusal(node, "All branches are NULL, so their type is unknown. Use CAST(NULL AS …).");
+  if (type === null)
+    throw new StatementError(node, "All branches are NULL, so their type is unknown. Use CAST(NULL AS …).");
   const values = all.map((value, index) => coerce(value, type, nodes[index] ?? node));
   const heldSubject = subject && cachedOperand(subject);
   const conditions = whens.map((when, index) => {

@@ -5,18 +5,18 @@
 
 import { messageOf } from "@samsa/env";
 import type { Node } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
-import { type Conversion, castOf, castOfPlain, decimalOfText, identityConversion } from "../values/casts.ts";
+import { StatementError } from "../refusal.ts";
+import { type Conversion, castOf, decimalOfText, identityConversion, scalarCastOf } from "../values/casts.ts";
 import { fittedDecimal, parseDecimal, rescale, typeOfDecimal } from "../values/decimals.ts";
 import { reportMisfit, takeMisfits } from "../values/misfits.ts";
 import { bigint, int, type SqlType, typeText } from "../values/sql-type.ts";
-import { isNumber, wideningOf, widerType } from "../values/widening.ts";
+import { isNumber, wideningConversion, widerType } from "../values/widening.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
-/** Converts the value to `type`. Throws a Refusal at `node` if that is impossible. */
+/** Converts the value to `type`. Throws a StatementError at `node` if that is impossible. */
 export function coerce(value: CompiledExpression, type: SqlType, node: Node): CompiledExpression {
   if (value.type === null) return compiledLiteral(type, null);
-  const convert = wideningOf(value.type, type);
+  const convert = wideningConversion(value.type, type);
   if (convert === identityConversion) return { ...value, type };
   if (value.isLiteral) return coerceLiteral(value, value.type, type, node);
   if (convert === undefined) throw noConversion(value.type, type, node);
@@ -37,8 +37,8 @@ export function withConversion(
   };
 }
 
-function noConversion(from: SqlType, to: SqlType, node: Node): Refusal {
-  return new Refusal(node, `Expected ${typeText(to)}, but this is ${typeText(from)}. Try CAST.`);
+function noConversion(from: SqlType, to: SqlType, node: Node): StatementError {
+  return new StatementError(node, `Expected ${typeText(to)}, but this is ${typeText(from)}. Try CAST.`);
 }
 
 function coerceLiteral({ evaluate }: CompiledExpression, from: SqlType, to: SqlType, node: Node): CompiledExpression {
@@ -56,17 +56,17 @@ function coerceLiteral({ evaluate }: CompiledExpression, from: SqlType, to: SqlT
     };
     return { type: to, evaluate: evaluateAgain, isLiteral: true };
   } catch (error) {
-    throw new Refusal(node, messageOf(error));
+    throw new StatementError(node, messageOf(error));
   }
 }
 
 function castOfLiteral(from: SqlType, to: SqlType): Conversion | undefined {
   if (from.kind === "VARCHAR" && to.kind === "DECIMAL")
     return (text) => fittedDecimal(decimalOfText(text as string), to);
-  if (from.kind === "VARCHAR") return to.kind === "BOOLEAN" ? yesOrNo : castOfPlain(from, to);
-  if (to.kind === "VARCHAR") return castOfPlain(from, to);
+  if (from.kind === "VARCHAR") return to.kind === "BOOLEAN" ? yesOrNo : scalarCastOf(from, to);
+  if (to.kind === "VARCHAR") return scalarCastOf(from, to);
   if (to.kind === "DECIMAL" && (from.kind === "DECIMAL" || isWhole(from))) return castWithoutLoss(from, to);
-  return wideningOf(from, to);
+  return wideningConversion(from, to);
 }
 
 function isWhole(type: SqlType): boolean {
@@ -74,7 +74,7 @@ function isWhole(type: SqlType): boolean {
 }
 
 function castWithoutLoss(from: SqlType, to: SqlType): Conversion | undefined {
-  const convert = castOfPlain(from, to);
+  const convert = scalarCastOf(from, to);
   if (convert === undefined || from.kind !== "DECIMAL" || to.kind !== "DECIMAL" || from.scale <= to.scale)
     return convert;
   return (value) => {
@@ -102,7 +102,7 @@ export function commonType(values: readonly CompiledExpression[], nodes: readonl
     const joined = commonSupertype(common, value);
     const node = nodes[index];
     if (joined === undefined && common !== null && value.type !== null && node !== undefined) {
-      throw new Refusal(
+      throw new StatementError(
         node,
         `This is ${typeText(value.type)}, which cannot be combined with ${typeText(common)}. Try CAST.`,
       );

@@ -9,7 +9,7 @@ import type {
 } from "../parser/expression-tree.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { Node } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { mapOfEntries, ownKeyOf } from "../values/maps.ts";
 import { reportMisfit } from "../values/misfits.ts";
 import { bigint, type SqlType, typeText } from "../values/sql-type.ts";
@@ -34,7 +34,7 @@ function alike(
   const type = commonType(values, nodes);
   if (type === null) {
     const reason = values.length === 0 ? `There are no ${what}` : `All ${what} are NULL`;
-    throw new Refusal(node, `${reason}, so their type is unknown. Use CAST(NULL AS …).`);
+    throw new StatementError(node, `${reason}, so their type is unknown. Use CAST(NULL AS …).`);
   }
   return { type, values: values.map((value, index) => coerce(value, type, nodes[index] ?? node)) };
 }
@@ -72,9 +72,9 @@ export function compileMap(
 export function compileStruct(node: StructConstructor, values: readonly CompiledExpression[]): CompiledExpression {
   const fields = node.fields.map((field, index) => {
     const type = values[index]?.type ?? null;
-    if (type === null) throw new Refusal(field, "The type of this NULL is unknown. Use CAST(NULL AS …).");
+    if (type === null) throw new StatementError(field, "The type of this NULL is unknown. Use CAST(NULL AS …).");
     const first = node.fields.find(({ name }) => name.name === field.name.name);
-    if (first !== field) throw new Refusal(field, `Field ${field.name.name} is specified twice.`);
+    if (first !== field) throw new StatementError(field, `Field ${field.name.name} is specified twice.`);
     return { name: field.name.name, type };
   });
   return composeExpression({ kind: "STRUCT", fields }, values, (row) => values.map(({ evaluate }) => evaluate(row)));
@@ -83,13 +83,16 @@ export function compileStruct(node: StructConstructor, values: readonly Compiled
 export function compileField(node: Field, struct: CompiledExpression): CompiledExpression {
   const { type, evaluate } = struct;
   if (type?.kind !== "STRUCT") {
-    throw new Refusal(node, `-> accesses a field of a STRUCT, but this is ${type === null ? "NULL" : typeText(type)}.`);
+    throw new StatementError(
+      node,
+      `-> accesses a field of a STRUCT, but this is ${type === null ? "NULL" : typeText(type)}.`,
+    );
   }
   const { name } = node.name;
   const index = type.fields.findIndex((field) => field.name === name);
   const field = type.fields[index];
   if (field === undefined)
-    throw new Refusal(
+    throw new StatementError(
       node.name,
       unknownField(
         name,
@@ -118,7 +121,7 @@ export function compileSubscript(
   if (of.type?.kind === "ARRAY") return compileItem(of, of.type.items, coerce(index, bigint, node.index));
   if (of.type?.kind === "MAP") return compileEntry(of, of.type.values, coerce(index, of.type.keys, node.index));
   const found = of.type === null ? "NULL" : typeText(of.type);
-  throw new Refusal(node, `[…] accesses an item of an ARRAY or a MAP, but this is ${found}.`);
+  throw new StatementError(node, `[…] accesses an item of an ARRAY or a MAP, but this is ${found}.`);
 }
 
 /** Indexes start at 1; negative ones count from the end. */

@@ -3,7 +3,7 @@
 import { messageOf } from "@samsa/env";
 import type { Between, Expression, In } from "../parser/expression-tree.ts";
 import type { Node } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { castOf } from "../values/casts.ts";
 import { compareValues, isSameValue } from "../values/comparing.ts";
 import { takeMisfits } from "../values/misfits.ts";
@@ -60,7 +60,7 @@ function testOf(node: Node, operator: Operator, type: SqlType): (left: never, ri
   if (operator === "=" && (isNested || type.kind === "BYTES")) return isSameValue;
   if (operator === "<>" && (isNested || type.kind === "BYTES")) return (left, right) => !isSameValue(left, right);
   if (isNested || (type.kind === "BOOLEAN" && operator !== "=" && operator !== "<>")) {
-    throw new Refusal(node, `Values of ${typeText(type)} are not ordered; only = and <> can compare them.`);
+    throw new StatementError(node, `Values of ${typeText(type)} are not ordered; only = and <> can compare them.`);
   }
   return type.kind === "BYTES" ? (left, right) => orders[operator](compareValues(left, right)) : plainTests[operator];
 }
@@ -82,9 +82,9 @@ function aligned(
   const known = left.value.type ?? right.value.type;
   if (left.value.type !== null && right.value.type !== null) {
     const types = `${typeText(left.value.type)} and ${typeText(right.value.type)}`;
-    throw new Refusal(node, `${types} cannot be compared. Try CAST.`);
+    throw new StatementError(node, `${types} cannot be compared. Try CAST.`);
   }
-  if (allowed === undefined) throw new Refusal(node, "A comparison with NULL is never true. Use IS NULL.");
+  if (allowed === undefined) throw new StatementError(node, "A comparison with NULL is never true. Use IS NULL.");
   return { left: left.value, right: right.value, type: known ?? boolean };
 }
 
@@ -124,7 +124,7 @@ function momentOf(node: Node, { evaluate }: CompiledExpression): CompiledExpress
   try {
     return compiledLiteral(bigint, parseTimestamp(evaluate([]) as string));
   } catch (error) {
-    throw new Refusal(node, messageOf(error));
+    throw new StatementError(node, messageOf(error));
   }
 }
 
@@ -153,7 +153,7 @@ export function compileIn(
   list: readonly CompiledExpression[],
 ): CompiledExpression {
   const type = commonType([value, ...list], [node.value, ...node.list]);
-  if (value.type === null || type === null) throw new Refusal(node.value, "IN never matches NULL. Use IS NULL.");
+  if (value.type === null || type === null) throw new StatementError(node.value, "IN never matches NULL. Use IS NULL.");
   const subject = coerce(value, type, node.value);
   const items = list.map((item, index) => coerce(item, type, node.list[index] ?? node));
   return { type: boolean, evaluate: isConstant(items, type) ? inSet(subject, items) : inList(subject, items) };

@@ -6,7 +6,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import fc, { type Arbitrary } from "fast-check";
 import { builtInFunctions } from "../functions/built-in.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { takeMisfits } from "../values/misfits.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { type SqlType, typeText } from "../values/sql-type.ts";
@@ -39,7 +39,7 @@ const scope: Scope = {
   column: (node) => {
     const index = columns.findIndex(({ name }) => name === node.name.name);
     const column = columns[index];
-    if (column === undefined) throw new Refusal(node, "There is no such column.");
+    if (column === undefined) throw new StatementError(node, "There is no such column.");
     return { index, type: column.type };
   },
 };
@@ -152,7 +152,7 @@ test("a random expression either fails to compile or evaluates to values of its 
       assert.doesNotMatch(takeMisfits().join(), /TypeError/, text);
     } catch (error) {
       // Operators throw a plain Error for values that they cannot calculate.
-      if (!(error instanceof Refusal) && (error as Error).name !== "Error") throw error;
+      if (!(error instanceof StatementError) && (error as Error).name !== "Error") throw error;
     }
   });
   fc.assert(property, { seed: Number(process.env.SAMSA_SEED ?? 39), numRuns: 2_000 });

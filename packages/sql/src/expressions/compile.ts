@@ -4,7 +4,7 @@
  */
 
 import type { Column, Expression, Infix, Prefix } from "../parser/expression-tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { castOf } from "../values/casts.ts";
 import { typeText, varchar } from "../values/sql-type.ts";
 import { compileArithmetic, compileSign } from "./arithmetic.ts";
@@ -109,7 +109,7 @@ class ScopedCompiler implements Compiler {
           node.fields.map(({ value }) => this.compile(value)),
         );
       case "lambda":
-        throw new Refusal(node, "A lambda is only allowed as an argument of functions such as TRANSFORM.");
+        throw new StatementError(node, "A lambda is only allowed as an argument of functions such as TRANSFORM.");
       default:
         return compileLiteral(node);
     }
@@ -161,7 +161,7 @@ class ScopedCompiler implements Compiler {
   #text(node: Expression, value: CompiledExpression): CompiledExpression {
     if (value.type?.kind === "VARCHAR") return value;
     const found = value.type === null ? "NULL" : typeText(value.type);
-    throw new Refusal(node, `|| concatenates texts, but this is ${found}. Use CAST(… AS VARCHAR).`);
+    throw new StatementError(node, `|| concatenates texts, but this is ${found}. Use CAST(… AS VARCHAR).`);
   }
 
   #compileCast(node: Extract<Expression, { type: "cast" }>): CompiledExpression {
@@ -171,6 +171,6 @@ class ScopedCompiler implements Compiler {
     const cast = castOf(value.type, to);
     if (cast !== undefined) return withConversion(value, to, cast);
     const hint = value.type.kind === "BYTES" && to.kind === varchar.kind ? " Use FROM_BYTES." : "";
-    throw new Refusal(node, `${typeText(value.type)} cannot be cast to ${typeText(to)}.${hint}`);
+    throw new StatementError(node, `${typeText(value.type)} cannot be cast to ${typeText(to)}.${hint}`);
   }
 }

@@ -3,7 +3,7 @@
 import { createSimulation } from "@samsa/env/simulated";
 import { builtInFunctions } from "../functions/built-in.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import { Refusal, withSqlErrors } from "../refusal.ts";
+import { StatementError, withSqlErrors } from "../refusal.ts";
 import { takeMisfits } from "../values/misfits.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { bigint, typeText } from "../values/sql-type.ts";
@@ -21,7 +21,7 @@ const row = [1_615_968_000_000];
 const scope: Scope = {
   column: (node) => {
     if (node.name.name === "ROWTIME") return { index: 0, type: bigint };
-    throw new Refusal(node, "There is no such column.");
+    throw new StatementError(node, "There is no such column.");
   },
   known: () => undefined,
 };

@@ -3,7 +3,7 @@
  * previous match, so the time is at most pattern length × text length.
  */
 import type { Like } from "../parser/expression-tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { boolean, typeText } from "../values/sql-type.ts";
 import type { CompiledExpression } from "./compiled.ts";
 
@@ -13,11 +13,11 @@ type Piece = readonly (string | null)[];
 export function compileLike(node: Like, value: CompiledExpression, pattern: CompiledExpression): CompiledExpression {
   for (const [part, { type }] of [[node.value, value] as const, [node.pattern, pattern] as const]) {
     if (type !== null && type.kind !== "VARCHAR")
-      throw new Refusal(part, `LIKE requires a text, but this is ${typeText(type)}.`);
+      throw new StatementError(part, `LIKE requires a text, but this is ${typeText(type)}.`);
   }
   const { escape: escapeSign } = node;
   if (escapeSign !== undefined && [...escapeSign].length !== 1)
-    throw new Refusal(node, "ESCAPE requires one character.");
+    throw new StatementError(node, "ESCAPE requires one character.");
   let lastPattern: string | undefined;
   let pieces: readonly Piece[] = [];
   return {

@@ -2,7 +2,7 @@
 
 import { integerOf } from "@samsa/values";
 import type { Literal, NumberLiteral } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { parseDecimal, typeOfDecimal } from "../values/decimals.ts";
 import { boolean, double, varchar } from "../values/sql-type.ts";
 import { integerTypeOf } from "./coerce.ts";
@@ -26,14 +26,14 @@ export function compileNumber(node: NumberLiteral, sign: "-" | ""): CompiledExpr
   const text = `${sign}${node.digits}`;
   if (/e/i.test(text)) {
     const value = Number(text);
-    if (!Number.isFinite(value)) throw new Refusal(node, `${text} is too large for DOUBLE.`);
+    if (!Number.isFinite(value)) throw new StatementError(node, `${text} is too large for DOUBLE.`);
     return compiledLiteral(double, value);
   }
   const decimal = parseDecimal(text);
-  if (decimal === undefined) throw new Refusal(node, "This number has too many digits.");
+  if (decimal === undefined) throw new StatementError(node, "This number has too many digits.");
   if (text.includes(".")) return compiledLiteral(typeOfDecimal(decimal), decimal.digits);
   const type = integerTypeOf(decimal.digits);
   if (type.kind === "DECIMAL")
-    throw new Refusal(node, `${text} is too large for BIGINT. For a DECIMAL add a point: ${text}.0`);
+    throw new StatementError(node, `${text} is too large for BIGINT. For a DECIMAL add a point: ${text}.0`);
   return compiledLiteral(type, integerOf(decimal.digits));
 }

@@ -1,13 +1,13 @@
 /** AND, OR and NOT with SQL's three-valued logic. */
 import type { Expression } from "../parser/expression-tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { boolean, typeText } from "../values/sql-type.ts";
 import type { CompiledExpression } from "./compiled.ts";
 
 /** Checks that `value` is a BOOLEAN. `word` names the operator or clause in the error. */
 export function compileCondition(node: Expression, value: CompiledExpression, word: string): CompiledExpression {
   if (value.type === null || value.type.kind === "BOOLEAN") return value;
-  throw new Refusal(node, `${word} requires a condition, but this is ${typeText(value.type)}.`);
+  throw new StatementError(node, `${word} requires a condition, but this is ${typeText(value.type)}.`);
 }
 
 export function compileAnd(left: CompiledExpression, right: CompiledExpression): CompiledExpression {

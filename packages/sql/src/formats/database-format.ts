@@ -10,7 +10,7 @@ import {
   isOperation,
   isPlainObject,
   type Operation,
-  placeholderTest,
+  placeholderPredicate,
   type RecordTypes,
   rowTypeOfEnvelope,
 } from "@samsa/values";
@@ -96,7 +96,7 @@ export function databaseValueReader(
 }
 
 function guardOf(types: RecordTypes | undefined, notes: RecordMetadata): ColumnReaderWrapper {
-  const isPlaceholder = placeholderTest(types?.placeholder);
+  const isPlaceholder = placeholderPredicate(types?.placeholder);
   return (read, index) => (plain) => {
     if (isPlaceholder(plain)) {
       notes.unchanged.push(index);

@@ -1,5 +1,5 @@
 /** DELIMITED: the column values on one line. An empty value is NULL. */
-import { textLosses } from "../values/insert-losses.ts";
+import { lossyTextWarnings } from "../values/insert-losses.ts";
 import { typeText } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { quoteCsvField, splitLine } from "./csv.ts";
@@ -62,7 +62,8 @@ function fieldOf({ name, type }: FormatColumn, { check, report }: ReadOptions): 
       if (text === "") return null;
       try {
         const value = read(text);
-        if (check?.part === "primaryKey") for (const loss of textLosses(text, type, `\`${name}\``)) report?.(loss);
+        if (check?.part === "primaryKey")
+          for (const loss of lossyTextWarnings(text, type, `\`${name}\``)) report?.(loss);
         return value;
       } catch {
         throw new Error(`\`${name}\` is ${typeText(type)}, but the line has '${text.slice(0, 50)}'.`);

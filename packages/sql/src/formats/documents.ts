@@ -6,7 +6,7 @@ import type { SqlValue } from "../values/sql-value.ts";
 import { readExactJson } from "./json-digits.ts";
 import { fieldsReader, type JsonOptions, valueReader } from "./json-readers.ts";
 import type { FormatColumn } from "./row-format.ts";
-import { typedCheck } from "./typed/typed-check.ts";
+import { valueLossCheck } from "./typed/typed-check.ts";
 import { type ColumnsReader, typedColumnsReader, typedReader } from "./typed/typed-readers.ts";
 import { fieldPath } from "./typed/unread-fields.ts";
 import { invalidUtf8Misfit } from "./utf8-text.ts";
@@ -59,7 +59,7 @@ export function documentReader(
     const [type, path] = single
       ? [single.type, fieldPath("", single.name)]
       : [{ kind: "STRUCT", fields: columns } as const, ""];
-    const check = typedCheck(written, type, path, options);
+    const check = valueLossCheck(written, type, path, options);
     if (check === undefined) return read;
     return (plain, row, from) => {
       read(plain, row, from);

@@ -30,7 +30,7 @@ export function formatOf(
   if (part === "key") refuseMaps(columns);
   else refuseWrapping(settings, columns);
   refuseOtherSettings(settings, part);
-  const wraps = isWrapped(settings, columns, part);
+  const wraps = hasWrappedColumns(settings, columns, part);
   switch (settings.name) {
     case "JSON":
       return jsonFormat(columns, wraps, options);
@@ -49,7 +49,11 @@ export function formatOf(
 }
 
 /** Whether the columns are the fields of an object, a record or a message. A single key column is not, as in ksqlDB. */
-export function isWrapped(settings: FormatSettings, columns: readonly FormatColumn[], part: RecordPart): boolean {
+export function hasWrappedColumns(
+  settings: FormatSettings,
+  columns: readonly FormatColumn[],
+  part: RecordPart,
+): boolean {
   return columns.length !== 1 || settings.name === "PROTOBUF" || (settings.isWrapped ?? part === "value");
 }
 

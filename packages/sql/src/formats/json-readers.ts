@@ -5,7 +5,7 @@
 
 import { isExactNumber, isPlainObject, printJson, type Type } from "@samsa/values";
 import { parseDecimal, rescale } from "../values/decimals.ts";
-import { droppedField, textLosses } from "../values/insert-losses.ts";
+import { droppedFieldMessage, lossyTextWarnings } from "../values/insert-losses.ts";
 import { type SqlType, type StructField, typeText } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
@@ -13,9 +13,14 @@ import { type RenameDetector, renameDetector } from "./renamed-fields.ts";
 import type { ReadOptions } from "./row-format.ts";
 import { textReader } from "./text-values.ts";
 import { fieldsOfColumns } from "./typed/aligned-types.ts";
-import { typedCheck } from "./typed/typed-check.ts";
-import { type ColumnReaderWrapper, type ColumnsReader, type PlainReader, typedReader } from "./typed/typed-readers.ts";
-import { fieldPath, fieldsMisfit, isIgnored } from "./typed/unread-fields.ts";
+import { valueLossCheck } from "./typed/typed-check.ts";
+import {
+  type ColumnReaderWrapper,
+  type ColumnsReader,
+  type PlainValueReader,
+  typedReader,
+} from "./typed/typed-readers.ts";
+import { fieldMismatchReport, fieldPath, isIgnored } from "./typed/unread-fields.ts";
 
 export interface JsonOptions extends ReadOptions {
   /** In an inserted row a text may stand for a BOOLEAN, and ignored fields and digits are reported. */
@@ -28,10 +33,10 @@ export interface JsonOptions extends ReadOptions {
 type Reader = (json: NonNullable<unknown>) => SqlValue;
 
 /** `columnPath` names the value in errors. */
-export function valueReader(type: SqlType, path: string, options: JsonOptions = {}): PlainReader {
+export function valueReader(type: SqlType, path: string, options: JsonOptions = {}): PlainValueReader {
   const { written } = options;
   if (written !== undefined && isEncoded(written, type)) {
-    const [readTyped, check] = [typedReader(written, type, path), typedCheck(written, type, path, options)];
+    const [readTyped, check] = [typedReader(written, type, path), valueLossCheck(written, type, path, options)];
     if (check === undefined) return readTyped;
     return (json) => {
       const value = readTyped(json);
@@ -60,14 +65,14 @@ function isEncoded(written: Type, { kind }: SqlType): boolean {
 }
 
 /** Whether any value of the type needs `written` to be read. */
-export function needsWriterType(written: Type | undefined, type: SqlType): boolean {
+export function needsWriterSchemaType(written: Type | undefined, type: SqlType): boolean {
   if (written === undefined) return false;
   if (isEncoded(written, type)) return true;
-  if (type.kind === "ARRAY") return needsWriterType(itemsOf(written), type.items);
-  if (type.kind === "MAP") return needsWriterType(itemsOf(written), type.values);
+  if (type.kind === "ARRAY") return needsWriterSchemaType(itemsOf(written), type.items);
+  if (type.kind === "MAP") return needsWriterSchemaType(itemsOf(written), type.values);
   if (type.kind !== "STRUCT") return false;
   const types = typesOfFields(written, type.fields);
-  return type.fields.some((field, index) => needsWriterType(types[index], field.type));
+  return type.fields.some((field, index) => needsWriterSchemaType(types[index], field.type));
 }
 
 function itemsOf(written: Type | undefined): Type | undefined {
@@ -124,7 +129,7 @@ export function fieldsReader(
       if (name === lastNames[count++]) sameNames++;
       const matching = spellings.get(name) ?? indexesOf(name);
       if (matching.length === 0 && options.isInserted === true && json[name] !== null)
-        options.report?.(droppedField(columnPath, name));
+        options.report?.(droppedFieldMessage(columnPath, name));
       for (const index of matching) {
         const own = fields[index]?.name ?? name;
         if (own === name || (row[from + index] === unread && !Object.hasOwn(json, own)))
@@ -162,7 +167,8 @@ function fieldsChecker(
     const missing = mayBeRenamed.filter(([index]) => row[from + index] === unread).map(([, { name }]) => name);
     if (!isPrimary && missing.length === 0) return;
     const others = Object.keys(json).filter((name) => json[name] !== null && indexesOf(name).length === 0);
-    const misfit = others.length === 0 ? undefined : fieldsMisfit(check, columnPath, { missing, unread: others });
+    const misfit =
+      others.length === 0 ? undefined : fieldMismatchReport(check, columnPath, { missing, unread: others });
     if (misfit !== undefined) report?.(misfit);
   };
 }
@@ -268,7 +274,7 @@ function otherReader(type: SqlType, path: string, { report, isInserted, check }:
     try {
       const value = readText(text);
       if (isInserted === true || check?.part === "primaryKey")
-        for (const loss of textLosses(text, type, path)) report?.(loss);
+        for (const loss of lossyTextWarnings(text, type, path)) report?.(loss);
       return value;
     } catch {
       throw wrong(path, type, json);

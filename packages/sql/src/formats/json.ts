@@ -2,12 +2,12 @@
 
 import { type SqlType, typeText } from "../values/sql-type.ts";
 import { readJson } from "./json-digits.ts";
-import { fieldsReader, needsWriterType, valueReader } from "./json-readers.ts";
+import { fieldsReader, needsWriterSchemaType, valueReader } from "./json-readers.ts";
 import { fieldsWriter, valueWriter } from "./json-writers.ts";
-import { plainReader } from "./plain-json.ts";
+import { fastJsonRowReader } from "./plain-json.ts";
 import { renameDetector } from "./renamed-fields.ts";
 import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
-import { schemaMisfits } from "./typed/unread-fields.ts";
+import { schemaMismatchReports } from "./typed/unread-fields.ts";
 import { utf8Text } from "./utf8-text.ts";
 
 /** Several columns are always wrapped in an object. */
@@ -15,7 +15,7 @@ export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean,
   for (const { name, type } of columns) refuseOtherKeys(type, name);
   const single = !isWrapped && columns.length === 1 ? columns[0] : undefined;
   const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
-  const isTyped = needsWriterType(given.written, whole);
+  const isTyped = needsWriterSchemaType(given.written, whole);
   const isChecked = needsCheck(given, whole);
   const options = isTyped || isChecked || given.written?.kind !== "struct" ? given : { report: given.report };
   const hasDecimals = columns.some(({ type }) => typeText(type).includes("DECIMAL("));
@@ -23,7 +23,7 @@ export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean,
   const needsDigits = (text: string) => isTyped || (hasDecimals && /[\d.]{16}/.test(text));
   if (single !== undefined) return bareValue(single, needsDigits, options);
   const detectRenames = renameDetector(columns, "", options);
-  const readPlain = isTyped || isChecked ? undefined : plainReader(columns, detectRenames);
+  const readPlain = isTyped || isChecked ? undefined : fastJsonRowReader(columns, detectRenames);
   const read = fieldsReader(columns, "", options, detectRenames);
   const write = fieldsWriter(columns);
   return {
@@ -39,7 +39,9 @@ export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean,
 /** Whether each object is compared with the columns: a key always is, a value if its schema suggests a renamed field. */
 function needsCheck({ check, written }: ReadOptions, type: SqlType): boolean {
   if (check === undefined) return false;
-  return check.part !== "value" || (written !== undefined && !schemaMisfits(check, written, type, "").next().done);
+  return (
+    check.part !== "value" || (written !== undefined && !schemaMismatchReports(check, written, type, "").next().done)
+  );
 }
 
 function bareValue(

@@ -5,11 +5,11 @@ import fc from "fast-check";
 import type { SqlValue } from "../values/sql-value.ts";
 import { columnsOf } from "./columns-of.ts";
 import { jsonFormat } from "./json.ts";
-import { plainReader } from "./plain-json.ts";
+import { fastJsonRowReader } from "./plain-json.ts";
 
 const columns = columnsOf("s STRING, i INT, b BIGINT, d DOUBLE, m DECIMAL(6, 2), f BOOLEAN, t TIMESTAMP");
 const general = jsonFormat(columns, true);
-const readPlain = plainReader(columns);
+const readPlain = fastJsonRowReader(columns);
 assert(readPlain !== undefined);
 
 const numbers = ["0", "-0", "01", "1.", "-", "1e3", "1.10", "12345.67", "123456.78", "2147483648", "-7", "12"];

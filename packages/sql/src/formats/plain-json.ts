@@ -9,7 +9,7 @@ import type { RenameDetector } from "./renamed-fields.ts";
 import type { FormatColumn } from "./row-format.ts";
 
 /** Returns false if the row needs the general path; the contents of `row` are undefined then. */
-export type PlainReader = (bytes: Buffer, row: SqlValue[], from: number) => boolean;
+export type FastJsonRowReader = (bytes: Buffer, row: SqlValue[], from: number) => boolean;
 
 /** A field name at this position of the last row, including its closing quote. */
 interface KnownField {
@@ -25,7 +25,10 @@ const fieldsMax = 1_000;
 const otherKinds: readonly SqlType["kind"][] = ["ARRAY", "MAP", "STRUCT", "BYTES"];
 
 /** Returns undefined if the fast path does not support the columns. */
-export function plainReader(columns: readonly FormatColumn[], detectRenames?: RenameDetector): PlainReader | undefined {
+export function fastJsonRowReader(
+  columns: readonly FormatColumn[],
+  detectRenames?: RenameDetector,
+): FastJsonRowReader | undefined {
   const indexes = new Map(columns.map(({ name }, index) => [name.toUpperCase(), index]));
   const types = columns.map(({ type }) => type);
   if (indexes.size < columns.length || types.some(({ kind }) => otherKinds.includes(kind))) return undefined;

@@ -3,7 +3,7 @@
  * a column that an earlier one had, and has a field without a column that was unknown then. Each case is reported once.
  */
 import type { FormatColumn, ReadOptions } from "./row-format.ts";
-import { fieldsMisfit, isIgnored } from "./typed/unread-fields.ts";
+import { fieldMismatchReport, isIgnored } from "./typed/unread-fields.ts";
 
 /** Gets the field names of an object. Objects with the same names as the one before can be left out. */
 export type RenameDetector = (names: readonly string[]) => void;
@@ -35,7 +35,7 @@ export function renameDetector(
       if (present.has(column) || knownCount === undefined || knownCount === unreadNumbers.size) continue;
       const unread = others.filter((name) => (unreadNumbers.get(name) ?? -1) >= knownCount);
       const missing = columns.map(({ name }) => name).filter((name) => name.toUpperCase() === column);
-      const misfit = fieldsMisfit(check, columnPath, { missing, unread });
+      const misfit = fieldMismatchReport(check, columnPath, { missing, unread });
       if (misfit === undefined) continue;
       knownCounts.set(column, unreadNumbers.size);
       report(misfit);

@@ -4,13 +4,13 @@ import { rowBytes } from "../formats/row-bytes.ts";
 import type { Aggregate, GroupWindow } from "../plan/steps.ts";
 import type { KeyWindow } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { Flow, Key, KeyShape, StreamFlow, TableFlow } from "./flow.ts";
+import type { Key, KeyLayout, RowFlow, StreamFlow, TableFlow } from "./flow.ts";
 import { evaluateOrLog, type GraphContext, type ProcessingLog } from "./graph-context.ts";
 import { type GroupAggregator, groupAggregatorOf, nullInGroupKey } from "./group-totals.ts";
 import { keyReader, keyWriter } from "./key-writer.ts";
 import { keyWithoutWindow } from "./row-reader.ts";
 
-export function aggregateRows(step: Aggregate, flow: Flow, context: GraphContext): Flow {
+export function aggregateRows(step: Aggregate, flow: RowFlow, context: GraphContext): RowFlow {
   const { groupBy, window } = step;
   const columns = groupBy.map(({ type }, index) => ({ name: `KEY_${index}`, type }));
   const key = step.isKey ? flow.key : { format: context.keyFormat, columns };
@@ -33,7 +33,7 @@ export function aggregateRows(step: Aggregate, flow: Flow, context: GraphContext
 /** The group key of a row, and the arguments of the aggregate functions. A null key excludes the row. */
 function grouping(
   { groupBy, calls }: Aggregate,
-  key: KeyShape,
+  key: KeyLayout,
   log: ProcessingLog,
 ): { readonly keyOf: (row: Row) => Uint8Array | null; readonly valuesOf: (row: Row) => Row } {
   const doing = `grouping by ${groupBy.map(({ text }) => text).join(", ")}`;
@@ -55,7 +55,7 @@ type StoredTotals = Table<Key, Row>;
 function ofStream(
   step: Aggregate,
   { stream }: StreamFlow,
-  key: KeyShape,
+  key: KeyLayout,
   { initial, add, merge }: GroupAggregator,
   { log, nameOf }: GraphContext,
 ): StoredTotals {
@@ -100,7 +100,7 @@ function ofStream(
 function ofTable(
   step: Aggregate,
   { table }: TableFlow,
-  key: KeyShape,
+  key: KeyLayout,
   { initial, add, subtract }: GroupAggregator,
   { log, nameOf }: GraphContext,
 ): StoredTotals {
@@ -112,7 +112,7 @@ function ofTable(
 }
 
 /** A row has the GROUP BY values, the results of the aggregate functions, and the window. */
-function rowMaker({ results }: GroupAggregator, key: KeyShape): (key: Key, states: Row) => Row {
+function rowMaker({ results }: GroupAggregator, key: KeyLayout): (key: Key, states: Row) => Row {
   const read = keyReader(key);
   return (recordKey, states) => {
     const row = [...read(keyWithoutWindow(recordKey)), ...results(states)];

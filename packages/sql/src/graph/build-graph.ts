@@ -2,18 +2,18 @@
 import { onLateRecord } from "@samsa/streams/internals";
 import type { Step } from "../plan/steps.ts";
 import { aggregateRows } from "./aggregate-rows.ts";
-import type { Flow, StreamFlow } from "./flow.ts";
+import type { RowFlow, StreamFlow } from "./flow.ts";
 import type { GraphContext } from "./graph-context.ts";
 import { joinRows } from "./join-rows.ts";
 import { readRows } from "./read-rows.ts";
 import { explodeRows, filterRows, projectRows, rekeyRows } from "./row-steps.ts";
 
-export function buildGraph(step: Step, context: GraphContext): Flow {
+export function buildGraph(step: Step, context: GraphContext): RowFlow {
   onLateRecord(context.builder, (reason) => context.log({ doing: "processing a row after the GRACE PERIOD", reason }));
   return flowOf(step, context);
 }
 
-function flowOf(step: Step, context: GraphContext): Flow {
+function flowOf(step: Step, context: GraphContext): RowFlow {
   switch (step.type) {
     case "read":
       return readRows(step, context);
@@ -32,7 +32,7 @@ function flowOf(step: Step, context: GraphContext): Flow {
   }
 }
 
-function streamOf(flow: Flow): StreamFlow {
+function streamOf(flow: RowFlow): StreamFlow {
   if (flow.kind === "stream") return flow;
   throw new Error("the planner refuses this step for tables");
 }

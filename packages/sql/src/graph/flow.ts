@@ -11,13 +11,13 @@ import type { Row } from "../values/sql-value.ts";
 export type Key = Uint8Array | Windowed<Uint8Array>;
 
 /** The format and the columns of serialized keys. */
-export interface KeyShape {
+export interface KeyLayout {
   readonly format: FormatSettings;
   readonly columns: readonly FormatColumn[];
 }
 
 interface Keyed {
-  readonly key: KeyShape;
+  readonly key: KeyLayout;
   readonly window: KeyWindow | undefined;
 }
 
@@ -32,16 +32,16 @@ export interface TableFlow extends Keyed {
   readonly kind: "table";
   readonly table: Table<Key, Row>;
   /** Where the rows can be looked up. Undefined if they are not materialized yet. */
-  readonly rows: StoredRows | undefined;
+  readonly rows: MaterializedStore | undefined;
 }
 
-export type Flow = StreamFlow | TableFlow;
+export type RowFlow = StreamFlow | TableFlow;
 
 /** The row of a record without a value. In streams the value is null, although the type does not say so. */
 export const tombstoneRow: Row = null as unknown as Row;
 
 /** A store of the graph, and the mapping from its entries to result rows. */
-export interface StoredRows {
+export interface MaterializedStore {
   readonly view: View<Key, Row>;
   /**
    * The graph has serialized the keys itself, so each is in the partition of its bytes. Other programs may write the

@@ -35,7 +35,7 @@ export interface ProcessingError {
   readonly reason: string;
 }
 
-export function processorNamer(): GraphContext["nameOf"] {
+export function processorNameGenerator(): GraphContext["nameOf"] {
   const counts = new Map<string, number>();
   return (what) => {
     const count = (counts.get(what) ?? 0) + 1;

@@ -4,15 +4,15 @@ import { awaitTable } from "@samsa/streams/internals";
 import { rowBytes } from "../formats/row-bytes.ts";
 import type { Join, JoinSide } from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import type { Flow, Key, KeyShape, StreamFlow, TableFlow } from "./flow.ts";
+import type { Key, KeyLayout, RowFlow, StreamFlow, TableFlow } from "./flow.ts";
 import { evaluateOrLog, type GraphContext, type ProcessingLog } from "./graph-context.ts";
-import { isSameFormat, keyTranslation, keyWriter } from "./key-writer.ts";
-import { rekeyedBy } from "./row-steps.ts";
+import { isSameFormat, keyConverter, keyWriter } from "./key-writer.ts";
+import { rekeyFunction } from "./row-steps.ts";
 import { hasIrreproducibleKeys } from "./source-keys.ts";
 
 type Joiner = (left: Row | null, right: Row | null) => Row;
 
-export function joinRows(step: Join, left: Flow, right: Flow, context: GraphContext): Flow {
+export function joinRows(step: Join, left: RowFlow, right: RowFlow, context: GraphContext): RowFlow {
   const joiner = joinerOf(step, context.log);
   if (left.kind === "table" && right.kind === "table") return joinTables(step, [left, right], joiner, context);
   if (left.kind === "table") throw new Error("the planner refuses a table on the left of a stream");
@@ -51,20 +51,25 @@ function joinerOf({ left, right, hasKeyColumn }: Join, log: ProcessingLog): Join
 /**
  * The key format that both sides are converted to. A side that is already partitioned by its key keeps it if possible.
  */
-function sharedKey({ left, right }: Join, leftFlow: Flow, rightFlow: Flow, { keyFormat }: GraphContext): KeyShape {
+function sharedKey(
+  { left, right }: Join,
+  leftFlow: RowFlow,
+  rightFlow: RowFlow,
+  { keyFormat }: GraphContext,
+): KeyLayout {
   if (right.isTable) return rightFlow.key;
   if (left.isKey) return leftFlow.key;
   if (right.isKey) return rightFlow.key;
   return { format: keyFormat, columns: [{ name: "KEY", type: left.on.type }] };
 }
 
-function keyedAs(key: KeyShape, { on, isKey }: JoinSide, flow: Flow, log: ProcessingLog): StreamFlow {
+function keyedAs(key: KeyLayout, { on, isKey }: JoinSide, flow: RowFlow, log: ProcessingLog): StreamFlow {
   if (flow.kind === "table") throw new Error("a table keeps its key");
-  return isKey && isSameFormat(flow.key.format, key.format) ? flow : rekeyedBy([on], key, flow, log);
+  return isKey && isSameFormat(flow.key.format, key.format) ? flow : rekeyFunction([on], key, flow, log);
 }
 
-function tableKeyedAs(key: KeyShape, flow: TableFlow, { nameOf }: GraphContext): TableFlow {
-  const translate = keyTranslation(flow.key, key);
+function tableKeyedAs(key: KeyLayout, flow: TableFlow, { nameOf }: GraphContext): TableFlow {
+  const translate = keyConverter(flow.key, key);
   if (translate === undefined) return flow;
   const stream = flow.table.toStream().rekey((_row, old) => translate(old) as Key, { key: bytes as ValueType<Key> });
   return { ...flow, key, table: stream.toTable({ store: nameOf("rekeyed-table"), value: rowBytes }) };
@@ -124,7 +129,7 @@ function joinTables(
   return { ...left, table, rows: rowsOf(table) };
 }
 
-function foreignKey({ on }: JoinSide, key: KeyShape, log: ProcessingLog): (row: Row) => Key | null {
+function foreignKey({ on }: JoinSide, key: KeyLayout, log: ProcessingLog): (row: Row) => Key | null {
   const write = keyWriter(key);
   return (row) => write([evaluateOrLog(on, row, log)]);
 }

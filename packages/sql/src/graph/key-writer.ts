@@ -3,17 +3,17 @@ import { bufferOf } from "@samsa/values";
 import { formatOf } from "../formats/format-of.ts";
 import type { FormatSettings, ReadOptions } from "../formats/row-format.ts";
 import { identityConversion } from "../values/casts.ts";
-import { insertLosses } from "../values/insert-losses.ts";
+import { lossyInsertWarnings } from "../values/insert-losses.ts";
 import { isSameType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { wideningOf } from "../values/widening.ts";
-import type { Key, KeyShape } from "./flow.ts";
+import { wideningConversion } from "../values/widening.ts";
+import type { Key, KeyLayout } from "./flow.ts";
 
 /** Gets the values that the format does not keep. */
 type Report = (misfit: string) => void;
 
 /** The returned function returns null if there is no key. */
-export function keyWriter({ format, columns }: KeyShape, report?: Report): (values: Row) => Uint8Array | null {
+export function keyWriter({ format, columns }: KeyLayout, report?: Report): (values: Row) => Uint8Array | null {
   const writer = formatOf(format, columns, "key");
   return (values) => {
     const written = writer.encode(values, 0, report);
@@ -21,7 +21,7 @@ export function keyWriter({ format, columns }: KeyShape, report?: Report): (valu
   };
 }
 
-export function keyReader({ format, columns }: KeyShape, options?: ReadOptions): (key: Uint8Array) => SqlValue[] {
+export function keyReader({ format, columns }: KeyLayout, options?: ReadOptions): (key: Uint8Array) => SqlValue[] {
   const reader = formatOf(format, columns, "key", options);
   return (key) => {
     const values = new Array<SqlValue>(columns.length).fill(null);
@@ -31,15 +31,15 @@ export function keyReader({ format, columns }: KeyShape, options?: ReadOptions):
 }
 
 /** Converts keys to another format or to wider types. Returns undefined if the bytes are the same. */
-export function keyTranslation(from: KeyShape, to: KeyShape, report?: Report): ((key: Key) => Key | null) | undefined {
+export function keyConverter(from: KeyLayout, to: KeyLayout, report?: Report): ((key: Key) => Key | null) | undefined {
   if (areSameBytes(from, to)) return undefined;
   const read = keyReader(from);
   const write = keyWriter(to, report);
-  const conversions = from.columns.map(({ type }, index) => wideningOf(type, to.columns[index]?.type ?? type));
+  const conversions = from.columns.map(({ type }, index) => wideningConversion(type, to.columns[index]?.type ?? type));
   const converted = (value: SqlValue, index: number): SqlValue => {
     const [own, target] = [from.columns[index], to.columns[index]];
     if (own !== undefined && target !== undefined && typeof value === "object")
-      for (const loss of insertLosses(value, own.type, target.type, target.name)) report?.(loss);
+      for (const loss of lossyInsertWarnings(value, own.type, target.type, target.name)) report?.(loss);
     return value === null ? null : (conversions[index] ?? identityConversion)(value);
   };
   const translated = (key: Uint8Array): Uint8Array | null => write(read(key).map(converted));
@@ -51,7 +51,7 @@ export function keyTranslation(from: KeyShape, to: KeyShape, report?: Report): (
 }
 
 /** The name of a single key column is not part of the bytes. */
-function areSameBytes(one: KeyShape, other: KeyShape): boolean {
+function areSameBytes(one: KeyLayout, other: KeyLayout): boolean {
   if (!isSameFormat(one.format, other.format)) return false;
   if (!one.columns.every(({ type }, index) => isSameType(type, other.columns[index]?.type ?? type))) return false;
   return one.columns.length === 1 || one.columns.every(({ name }, index) => name === other.columns[index]?.name);

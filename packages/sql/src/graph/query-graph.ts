@@ -7,8 +7,8 @@ import { hasSchema } from "../formats/format-of.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import { buildGraph } from "./build-graph.ts";
-import type { Key, StoredRows, TableFlow } from "./flow.ts";
-import { type GraphContext, type ProcessingLog, processorNamer } from "./graph-context.ts";
+import type { Key, MaterializedStore, TableFlow } from "./flow.ts";
+import { type GraphContext, type ProcessingLog, processorNameGenerator } from "./graph-context.ts";
 import { keyReader, keyWriter } from "./key-writer.ts";
 import { typesHeaderOf } from "./result-types.ts";
 import { keyWithoutWindow } from "./row-reader.ts";
@@ -21,7 +21,7 @@ export interface QueryGraph {
 }
 
 /** The materialized rows of a query's table, laid out as in `Read`, as if they came from its topic. */
-export interface MaterializedRows extends Omit<StoredRows, "rowOf"> {
+export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
   readonly view: View<Key, Row>;
   /** Returns null if there is no such row. */
   readonly rowOf: (key: Key, stored: ValueAndTimestamp<Row>) => Row | null;
@@ -46,7 +46,7 @@ export function queryGraph(query: PersistentQuery, target: Source, log: Processi
     from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? offsetResetOf(properties))),
     firstOffsets,
     log,
-    nameOf: processorNamer(),
+    nameOf: processorNameGenerator(),
   };
   const flow = buildGraph(isKeeper ? plan.step.from : plan.step, context);
   const header = version > 2 && hasTypesHeader(properties) ? typesHeaderOf(target) : undefined;
@@ -56,7 +56,7 @@ export function queryGraph(query: PersistentQuery, target: Source, log: Processi
 
 function keptRows(
   { key, window: keyWindow }: TableFlow,
-  { rowOf, ...rows }: StoredRows,
+  { rowOf, ...rows }: MaterializedStore,
   isWhole = false,
 ): MaterializedRows {
   const read = keyReader(key);

@@ -6,16 +6,16 @@ import type { Read } from "../plan/steps.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
-import { type Flow, type Key, tombstoneRow } from "./flow.ts";
+import { type Key, type RowFlow, tombstoneRow } from "./flow.ts";
 import type { GraphContext } from "./graph-context.ts";
 import { keyBytes, type RecordHeader, rowReader, undecodedBytes } from "./row-reader.ts";
 import { isTruncated, SourceChanges, type SourceRecord } from "./source-changes.ts";
-import { hasIrreproducibleKeys, keyShapeOf, sourceKeys } from "./source-keys.ts";
+import { hasIrreproducibleKeys, keyLayoutOf, sourceKeys } from "./source-keys.ts";
 
 type Records = Stream<Key, Uint8Array>;
 type ChangeOf = SourceChanges["changeOf"];
 
-export function readRows(step: Read, context: GraphContext): Flow {
+export function readRows(step: Read, context: GraphContext): RowFlow {
   const { source, time } = step;
   const { builder, from, log, nameOf } = context;
   const changes = new SourceChanges(step, log);
@@ -33,7 +33,7 @@ export function readRows(step: Read, context: GraphContext): Flow {
       : changes.changeOf(record, origin, previous);
   const stream = hasOwnKeys ? rekeyedRows(records, source, changeOf, context) : rowsOf(records, changeOf);
   const { window } = source;
-  const key = keyShapeOf(source);
+  const key = keyLayoutOf(source);
   if (source.kind === "STREAM") {
     const reader = rowReader({ ...source, keyFormat: key.format, envelope: undefined });
     return { kind: "stream", stream, key, window, rowOfKey: (recordKey) => reader.read(recordKey, undefined) };

@@ -1,6 +1,6 @@
 /** The header `samsa.types` of a query's results, which tells sinks and tables their key columns and types. */
 import { printTypesHeader, typesHeaderName } from "@samsa/values";
-import { isWrapped } from "../formats/format-of.ts";
+import { hasWrappedColumns } from "../formats/format-of.ts";
 import type { FormatName } from "../formats/row-format.ts";
 import { structOfColumns } from "../formats/typed/sql-types.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
@@ -14,7 +14,7 @@ export function typesHeaderOf(target: Source): RecordHeader | undefined {
   const [keys, values] = [columnsOf(target, "key"), columnsOf(target, "value")];
   const hasKey = keys.length > 0 && describedKeyFormats.includes(keyFormat.name);
   // A schema has the types itself.
-  const hasValue = valueFormat.name === "JSON" && isWrapped(valueFormat, values, "value");
+  const hasValue = valueFormat.name === "JSON" && hasWrappedColumns(valueFormat, values, "value");
   if (!hasKey && !hasValue) return undefined;
   const text = printTypesHeader({
     topic,

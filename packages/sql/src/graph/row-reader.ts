@@ -3,7 +3,7 @@ import type { RecordOrigin } from "@samsa/client";
 import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/streams";
 import { bufferOf, envelopeType, type RecordTypes, TypesHeaderReader, typesHeaderName } from "@samsa/values";
 import { databaseKeyReader, databaseValueReader, type RecordMetadata } from "../formats/database-format.ts";
-import { formatOf, hasSchema, isWrapped, type RecordPart } from "../formats/format-of.ts";
+import { formatOf, hasSchema, hasWrappedColumns, type RecordPart } from "../formats/format-of.ts";
 import type { FormatSettings, ReadOptions, RowFormat } from "../formats/row-format.ts";
 import { columnsOf, type KeyWindow, type Source, type SourceColumnRole } from "../sources/source.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -55,9 +55,9 @@ export function rowReader(source: Source): RowReader {
       if (notes.misfits.size > 0) notes.misfits.clear();
       const decoders = decodersFor(headers);
       const row = new Array<SqlValue>(width).fill(null);
-      if (value !== undefined) decoders.value(bufferOf(value), row, 0, originOf("value", headers));
+      if (value !== undefined) decoders.value(bufferOf(value), row, 0, recordOriginOf("value", headers));
       if (key === null) return row;
-      decoders.key?.(bufferOf(keyWithoutWindow(key)), row, keysAt, originOf("key", headers));
+      decoders.key?.(bufferOf(keyWithoutWindow(key)), row, keysAt, recordOriginOf("key", headers));
       if ("startMs" in key) {
         row[width - 2] = key.startMs;
         row[width - 1] = key.endMs;
@@ -111,7 +111,7 @@ function decodersOf(source: Source, types: RecordTypes | undefined, notes: Recor
   const report = (misfit: string): void => void notes.misfits.add(misfit);
   // The header has a struct for the key, also if that is a bare value.
   const [field, other] = types?.key?.kind === "struct" ? types.key.fields : [];
-  const isBare = !isWrapped(keyFormat, keys, "key") && keys[0]?.type.kind !== "STRUCT" && other === undefined;
+  const isBare = !hasWrappedColumns(keyFormat, keys, "key") && keys[0]?.type.kind !== "STRUCT" && other === undefined;
   const ofKey = isBare ? (field?.type ?? types?.key) : types?.key;
   const ofValue = types?.envelope !== undefined && types.value ? envelopeType(types.value) : types?.value;
   // `sourceKeys` checks keys without a schema, before it normalizes them.
@@ -129,7 +129,7 @@ function decodersOf(source: Source, types: RecordTypes | undefined, notes: Recor
 }
 
 /** Undefined for records without headers, as most are. */
-export function originOf(part: RecordPart, headers: readonly RecordHeader[]): RecordOrigin | undefined {
+export function recordOriginOf(part: RecordPart, headers: readonly RecordHeader[]): RecordOrigin | undefined {
   return headers.length === 0 ? undefined : { part, header: (name) => lastHeader(headers, name) };
 }
 
@@ -169,8 +169,9 @@ interface UndecodedRecord {
 /** Fetches the schemas of the record. Returns undefined if it can be read now. */
 export function prepareSchemas(source: Source, { key, value, headers }: UndecodedRecord): Promise<unknown> | undefined {
   // The schema id is at the start, so a window at the end does not matter.
-  const ofKey = key === null ? undefined : source.keyFormat.schemas?.prepare(key, originOf("key", headers));
-  const ofValue = value === null ? undefined : source.valueFormat.schemas?.prepare(value, originOf("value", headers));
+  const ofKey = key === null ? undefined : source.keyFormat.schemas?.prepare(key, recordOriginOf("key", headers));
+  const ofValue =
+    value === null ? undefined : source.valueFormat.schemas?.prepare(value, recordOriginOf("value", headers));
   return ofKey === undefined ? ofValue : Promise.all([ofKey, ofValue]);
 }
 

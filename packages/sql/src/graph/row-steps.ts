@@ -6,11 +6,18 @@ import { rowBytes } from "../formats/row-bytes.ts";
 import type { Explode, Filter, KeyPart, PlannedExpression, Project, Rekey } from "../plan/steps.ts";
 import { takeMisfits } from "../values/misfits.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { type Flow, type Key, type KeyShape, type StoredRows, type StreamFlow, tombstoneRow } from "./flow.ts";
+import {
+  type Key,
+  type KeyLayout,
+  type MaterializedStore,
+  type RowFlow,
+  type StreamFlow,
+  tombstoneRow,
+} from "./flow.ts";
 import { evaluateOrLog, type GraphContext, logMisfits, type ProcessingLog } from "./graph-context.ts";
 import { keyWriter } from "./key-writer.ts";
 
-export function filterRows({ condition }: Filter, flow: Flow, { log }: GraphContext): Flow {
+export function filterRows({ condition }: Filter, flow: RowFlow, { log }: GraphContext): RowFlow {
   const isKept = (row: Row): boolean => evaluateOrLog(condition, row, log) === true;
   if (flow.kind === "stream") return { ...flow, stream: flow.stream.filter((row) => row !== null && isKept(row)) };
   const { rows } = flow;
@@ -21,7 +28,7 @@ export function filterRows({ condition }: Filter, flow: Flow, { log }: GraphCont
   };
 }
 
-export function projectRows({ columns }: Project, flow: Flow, { log }: GraphContext): Flow {
+export function projectRows({ columns }: Project, flow: RowFlow, { log }: GraphContext): RowFlow {
   const project = (row: Row): Row => columns.map((column) => evaluateOrLog(column, row, log));
   if (flow.kind === "stream")
     return {
@@ -36,7 +43,7 @@ export function projectRows({ columns }: Project, flow: Flow, { log }: GraphCont
   };
 }
 
-function throughRows({ rowOf, ...stores }: StoredRows, next: (row: Row) => Row | null): StoredRows {
+function throughRows({ rowOf, ...stores }: MaterializedStore, next: (row: Row) => Row | null): MaterializedStore {
   return {
     ...stores,
     rowOf(key, stored) {
@@ -70,12 +77,12 @@ export function explodedRows({ calls }: Explode, row: Row, log: ProcessingLog): 
 
 export function rekeyRows({ by }: Rekey, flow: StreamFlow, context: GraphContext): StreamFlow {
   const columns = by.map(({ type }, index) => ({ name: `KEY_${index}`, type }));
-  return rekeyedBy(by, { format: context.keyFormat, columns }, flow, context.log);
+  return rekeyFunction(by, { format: context.keyFormat, columns }, flow, context.log);
 }
 
-export function rekeyedBy(
+export function rekeyFunction(
   by: readonly PlannedExpression[],
-  key: KeyShape,
+  key: KeyLayout,
   flow: StreamFlow,
   log: ProcessingLog,
 ): StreamFlow {

@@ -13,7 +13,7 @@ import type { Key } from "./flow.ts";
 import { logMisfits, type ProcessingLog } from "./graph-context.ts";
 import { keyWriter } from "./key-writer.ts";
 import { type RecordHeader, type RecordPosition, type RowReader, rowReader } from "./row-reader.ts";
-import { hasIrreproducibleKeys, keyShapeOf } from "./source-keys.ts";
+import { hasIrreproducibleKeys, keyLayoutOf } from "./source-keys.ts";
 
 /** The transform `unwrap` marks a truncate record with this header. */
 const truncateHeader = "__samsa.truncate";
@@ -29,7 +29,7 @@ export interface SourceRecord {
 
 export type RowChange =
   | {
-      /** In the format of `keyShapeOf`. */
+      /** In the format of `keyLayoutOf`. */
       readonly key: Key | null;
       /** Null for a deletion, and for a record of a stream without a value. */
       readonly row: Row | null;
@@ -71,7 +71,7 @@ export class SourceChanges {
     this.#columns = columnsOf(source, "value");
     this.#keyCount = columnsOf(source, "key").length;
     if (hasIrreproducibleKeys(source))
-      this.#writeKey = this.#keyCount === 0 ? () => null : keyWriter(keyShapeOf(source));
+      this.#writeKey = this.#keyCount === 0 ? () => null : keyWriter(keyLayoutOf(source));
   }
 
   /** The time of the record's row; negative if the record is skipped. */

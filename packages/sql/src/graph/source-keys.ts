@@ -6,7 +6,7 @@ import { bytes, type ValueType } from "@samsa/streams";
 import { bufferOf } from "@samsa/values";
 import { hasSchema } from "../formats/format-of.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
-import type { Key, KeyShape } from "./flow.ts";
+import type { Key, KeyLayout } from "./flow.ts";
 import type { ProcessingLog } from "./graph-context.ts";
 import { keyReader, keyWriter } from "./key-writer.ts";
 import { keyBytes, undecodedBytes } from "./row-reader.ts";
@@ -20,7 +20,7 @@ export function hasIrreproducibleKeys(source: Source): boolean {
 }
 
 /** The keys of the source's rows inside a query. */
-export function keyShapeOf(source: Source): KeyShape {
+export function keyLayoutOf(source: Source): KeyLayout {
   return {
     format: hasIrreproducibleKeys(source) ? { name: "JSON" } : source.keyFormat,
     columns: columnsOf(source, "key"),

@@ -8,9 +8,9 @@ import type { Source } from "../sources/source.ts";
 import { columnsOf } from "../sources/source.ts";
 import { takeMisfits } from "../values/misfits.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { Flow, Key, KeyShape } from "./flow.ts";
+import type { Key, KeyLayout, RowFlow } from "./flow.ts";
 import { type GraphContext, logMisfits } from "./graph-context.ts";
-import { keyReader, keyTranslation } from "./key-writer.ts";
+import { keyConverter, keyReader } from "./key-writer.ts";
 import { keyBytes, keyWithoutWindow, type RecordHeader } from "./row-reader.ts";
 
 interface WriteOptions {
@@ -22,13 +22,13 @@ interface WriteOptions {
 
 const deletedByNull = "The only value column is NULL. The format writes that as a tombstone, which deletes the row.";
 
-export function writeRows(target: Source, flow: Flow, { time, header }: WriteOptions, { log }: GraphContext): void {
+export function writeRows(target: Source, flow: RowFlow, { time, header }: WriteOptions, { log }: GraphContext): void {
   const own = header === undefined ? [] : [header];
   const stream = flow.kind === "stream" ? flow.stream : flow.table.toStream();
   const keys = columnsOf(target, "key");
-  const shape: KeyShape = { format: target.keyFormat, columns: keys };
+  const shape: KeyLayout = { format: target.keyFormat, columns: keys };
   const report = (reason: string): void => log({ doing: `writing a row to ${target.topic}`, reason });
-  const translate = keys.length === 0 ? () => null : keyTranslation(flow.key, shape, report);
+  const translate = keys.length === 0 ? () => null : keyConverter(flow.key, shape, report);
   const columns = columnsOf(target, "value");
   const values = formatOf(target.valueFormat, columns, "value");
   const valueBytes = (row: Row): Uint8Array | null => {

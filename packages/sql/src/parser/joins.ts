@@ -5,7 +5,7 @@ import { printName } from "./names.ts";
 import { printExpression } from "./print-expression.ts";
 import type { TokenReader } from "./token-reader.ts";
 import type { Name, Node } from "./tree.ts";
-import { printWithin, takeWithin, type Within } from "./windows.ts";
+import { printWithin, tryReadWithin, type Within } from "./windows.ts";
 
 export interface Source extends Node {
   readonly name: Name;
@@ -37,7 +37,7 @@ function takeJoin(reader: TokenReader): Join | undefined {
   const kind = takeKind(reader);
   if (kind === undefined) return undefined;
   const source = readSource(reader);
-  const within = takeWithin(reader);
+  const within = tryReadWithin(reader);
   reader.expectWord("ON");
   const on = readExpression(reader);
   return { kind, source, ...(within === undefined ? {} : { within }), on, at: reader.since(start) };

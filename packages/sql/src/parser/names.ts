@@ -39,7 +39,7 @@ export function printLiteral(literal: Literal): string {
 }
 
 /** Returns the literal if the next token starts one, else undefined. */
-export function takeLiteral(reader: TokenReader): Literal | undefined {
+export function tryReadLiteral(reader: TokenReader): Literal | undefined {
   const { kind, value, start, end } = reader.next;
   const literal = kind === "word" ? literalWords.get(value) : undefined;
   if (literal === undefined && kind !== "number" && kind !== "text") return undefined;
@@ -69,7 +69,7 @@ export function readProperties(reader: TokenReader): Property[] {
       const { start } = reader.next;
       const name = readNameOrText(reader);
       reader.expectSymbol("=");
-      const value = takeLiteral(reader) ?? reader.fail("a value");
+      const value = tryReadLiteral(reader) ?? reader.fail("a value");
       return { name, value, at: reader.since(start) };
     }),
   );

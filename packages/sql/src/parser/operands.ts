@@ -2,11 +2,11 @@
 import { readDataType } from "./data-types.ts";
 import type { CaseBranch, Expression, Lambda } from "./expression-tree.ts";
 import { readExpression } from "./expressions.ts";
-import { takeLiteral } from "./names.ts";
+import { tryReadLiteral } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
 
 export function readOperand(reader: TokenReader): Expression {
-  const literal = takeLiteral(reader);
+  const literal = tryReadLiteral(reader);
   if (literal !== undefined) return literal;
   const { kind, value } = reader.next;
   const read = kind === "word" ? readersByWord.get(value) : undefined;

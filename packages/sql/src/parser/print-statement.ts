@@ -10,7 +10,7 @@ import { printAlterSource, printDropSource } from "./statements/change-source.ts
 import { printCreateConnector, printDropConnector } from "./statements/connectors.ts";
 import { printCreateSource } from "./statements/create-source.ts";
 import { printCreateType, printDropType } from "./statements/custom-types.ts";
-import { printDescribe, printDescribeOther } from "./statements/describe.ts";
+import { printDescribe, printDescribeFunctionOrConnector } from "./statements/describe.ts";
 import { printSpool } from "./statements/files.ts";
 import { printInsertSelect, printInsertValues } from "./statements/insert.ts";
 import { printPrintTopic } from "./statements/print-topic.ts";
@@ -35,7 +35,7 @@ const printers: Printers = {
   "insert values": printInsertValues,
   show: printShow,
   describe: printDescribe,
-  "describe other": printDescribeOther,
+  "describe other": printDescribeFunctionOrConnector,
   explain: printExplain,
   "print topic": printPrintTopic,
   "control query": printControlQuery,

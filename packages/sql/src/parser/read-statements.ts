@@ -4,7 +4,7 @@ import { statementsMax } from "./limits.ts";
 import { readText } from "./names.ts";
 import { readSelect } from "./select.ts";
 import type { Explain, Statement } from "./statement.ts";
-import { takeAssertContent } from "./statements/assert-content.ts";
+import { tryReadAssertContent } from "./statements/assert-content.ts";
 import { readAssertExistence } from "./statements/assert-existence.ts";
 import { readAlterSource, readDropSource } from "./statements/change-source.ts";
 import { readCreateConnector, readDropConnector } from "./statements/connectors.ts";
@@ -40,7 +40,7 @@ const readers: ReadonlyMap<string, StatementReader> = new Map<string, StatementR
   ["UNSET", (reader) => ({ type: "unset", name: readText(reader) })],
   ["DEFINE", readDefine],
   ["UNDEFINE", (reader) => ({ type: "undefine", name: reader.readName() })],
-  ["ASSERT", (reader) => takeAssertContent(reader) ?? readAssertExistence(reader)],
+  ["ASSERT", (reader) => tryReadAssertContent(reader) ?? readAssertExistence(reader)],
   ["RUN", readRunScript],
   ["SPOOL", readSpool],
 ]);

@@ -13,7 +13,7 @@ import { accessPrecedence, precedenceOf } from "./operators.ts";
 import { printExpression, printExpressions } from "./print-expression.ts";
 import type { TokenReader } from "./token-reader.ts";
 import type { Name, Node } from "./tree.ts";
-import { printWindow, takeWindow, type Window } from "./windows.ts";
+import { printWindow, tryReadWindow, type Window } from "./windows.ts";
 
 export interface Select extends Node {
   readonly type: "select";
@@ -78,14 +78,14 @@ export function readSelect(reader: TokenReader): Select {
     items,
     from: readSource(reader),
     joins: readJoins(reader),
-    ...present("window", takeWindow(reader)),
+    ...present("window", tryReadWindow(reader)),
     ...present("where", takeCondition(reader, "WHERE")),
     partitionBy: reader.takeWord("PARTITION", "BY") ? readGrouping(reader) : [],
     groupBy: reader.takeWord("GROUP", "BY") ? readGrouping(reader) : [],
     ...present("having", takeCondition(reader, "HAVING")),
     orderBy: reader.takeWord("ORDER", "BY") ? reader.list(() => readOrder(reader)) : [],
     ...present("emit", takeEmit(reader)),
-    ...present("limit", takeLimit(reader)),
+    ...present("limit", tryReadLimit(reader)),
     at: reader.since(start),
   };
 }
@@ -151,7 +151,7 @@ function takeEmit(reader: TokenReader): Select["emit"] {
   return "FINAL";
 }
 
-export function takeLimit(reader: TokenReader): string | undefined {
+export function tryReadLimit(reader: TokenReader): string | undefined {
   if (!reader.takeWord("LIMIT")) return undefined;
   const { kind, value } = reader.next;
   if (kind === "number" && !/^\d+$/.test(value)) reader.refuse("LIMIT must be a whole number");

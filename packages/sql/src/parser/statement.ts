@@ -6,7 +6,7 @@ import type { AlterSource, DropSource } from "./statements/change-source.ts";
 import type { CreateConnector, DropConnector } from "./statements/connectors.ts";
 import type { CreateSource } from "./statements/create-source.ts";
 import type { CreateType, DropType } from "./statements/custom-types.ts";
-import type { Describe, DescribeOther } from "./statements/describe.ts";
+import type { Describe, DescribeFunctionOrConnector } from "./statements/describe.ts";
 import type { RunScript, Spool } from "./statements/files.ts";
 import type { InsertSelect, InsertValues } from "./statements/insert.ts";
 import type { PrintTopic } from "./statements/print-topic.ts";
@@ -28,7 +28,7 @@ export type Statement =
   | InsertValues
   | Show
   | Describe
-  | DescribeOther
+  | DescribeFunctionOrConnector
   | Explain
   | PrintTopic
   | ControlQuery

@@ -63,7 +63,7 @@ export function printDuration({ count, unit }: Omit<Duration, "at">): string {
 const windowWords: ReadonlySet<string> = new Set(["TUMBLING", "HOPPING", "SESSION"]);
 
 /** `WINDOW TUMBLING (SIZE …)`, `HOPPING (SIZE …, ADVANCE BY …)` or `SESSION (…)`, each with optional limits. */
-export function takeWindow(reader: TokenReader): Window | undefined {
+export function tryReadWindow(reader: TokenReader): Window | undefined {
   if (!reader.takeWord("WINDOW")) return undefined;
   // An optional name, which is ignored.
   if (![...windowWords].some((word) => reader.isWord(word)) && reader.isName()) reader.readName(undefined, windowWords);
@@ -116,7 +116,7 @@ export function printWindow(window: Window): string {
   return `WINDOW ${window.type} (${parts.join(", ")})`;
 }
 
-export function takeWithin(reader: TokenReader): Within | undefined {
+export function tryReadWithin(reader: TokenReader): Within | undefined {
   const { start } = reader.next;
   if (!reader.takeWord("WITHIN")) return undefined;
   const span = reader.isSymbol("(") ? reader.inParentheses(() => readSpan(reader)) : readEvenSpan(reader);

@@ -7,7 +7,7 @@ import type { SqlFunction } from "../functions/sql-function.ts";
 import type { Call, Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import { visit } from "../parser/visit.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { bigint, type SqlType, varchar } from "../values/sql-type.ts";
 import { expressionText } from "./expression-text.ts";
 import type { PlanContext } from "./plan-context.ts";
@@ -37,13 +37,13 @@ function refuseInner(call: Call, kind: SqlFunction["kind"], functions: PlanConte
   for (const argument of call.arguments)
     visit(argument, (part) => {
       if (part.type === "call" && functions.find(part.name.name)[0]?.kind === kind)
-        throw new Refusal(part, `${part.name.name} is not allowed inside ${call.name.name}.`);
+        throw new StatementError(part, `${part.name.name} is not allowed inside ${call.name.name}.`);
       return undefined;
     });
 }
 
 /** The columns that have the results, in the order of the calls. */
-export function slotsOf(
+export function resultColumnSlots(
   texts: Iterable<string>,
   types: readonly { readonly type: ColumnSlot["type"] }[],
   first: number,
@@ -58,7 +58,7 @@ export function slotsOf(
 
 export function tableCall(call: Call, scope: Scope, context: PlanContext): TableCall {
   const { definition, types, arguments: values } = resolveCall(call, compilerOf(scope, context));
-  if (definition.kind !== "table") throw new Refusal(call, `${definition.name} is not a table function.`);
+  if (definition.kind !== "table") throw new StatementError(call, `${definition.name} is not a table function.`);
   const text = printExpression(call);
   return {
     text,
@@ -70,13 +70,14 @@ export function tableCall(call: Call, scope: Scope, context: PlanContext): Table
 
 export function aggregateCall(call: Call, scope: Scope, context: PlanContext): AggregateCall {
   const { definition, types: own, arguments: values } = resolveCall(call, compilerOf(scope, context));
-  if (definition.kind !== "aggregate") throw new Refusal(call, `${definition.name} is not an aggregate function.`);
+  if (definition.kind !== "aggregate")
+    throw new StatementError(call, `${definition.name} is not an aggregate function.`);
   const types = sumFunctions.has(definition.name) ? { ...own, result: typeOfSum(own.result, context) } : own;
   const text = printExpression(call);
   const firstConstant = values.length - definition.constantParameters;
   const constants = values.slice(firstConstant).map((value) => {
     if (value.isLiteral) return value.evaluate([]);
-    throw new Refusal(call, `The last arguments of ${definition.name} must be literals.`);
+    throw new StatementError(call, `The last arguments of ${definition.name} must be literals.`);
   });
   return {
     text,
@@ -101,7 +102,7 @@ function created<Result>(call: Call, create: () => Result): Result {
   try {
     return create();
   } catch (error) {
-    throw new Refusal(call, (error as Error).message);
+    throw new StatementError(call, (error as Error).message);
   }
 }
 

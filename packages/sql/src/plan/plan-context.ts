@@ -7,7 +7,7 @@ import type { DataType } from "../parser/data-types.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { Name } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { Source } from "../sources/source.ts";
 import type { StatementVersion } from "../sources/statement-version.ts";
 import type { SqlType } from "../values/sql-type.ts";
@@ -27,7 +27,7 @@ export interface PlanContext {
 export function planExpression(expression: Expression, scope: Scope, context: PlanContext): PlannedExpression {
   const { type, evaluate } = compile(expression, scope, context);
   const text = printExpression(expression);
-  if (type === null) throw new Refusal(expression, `The type of ${text} is unknown. Use CAST(${text} AS …).`);
+  if (type === null) throw new StatementError(expression, `The type of ${text} is unknown. Use CAST(${text} AS …).`);
   return { text, type, evaluate };
 }
 
@@ -39,6 +39,6 @@ export function planCondition(
 ): PlannedExpression {
   const result = planExpression(expression, scope, context);
   if (result.type.kind !== "BOOLEAN")
-    throw new Refusal(expression, `${clause} needs a condition, but ${result.text} is not a BOOLEAN.`);
+    throw new StatementError(expression, `${clause} needs a condition, but ${result.text} is not a BOOLEAN.`);
   return result;
 }

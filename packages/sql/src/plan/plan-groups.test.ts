@@ -1,11 +1,14 @@
 /** Invalid windows are refused when the query is planned, not when it runs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { planText } from "../testing/damaged-statements.ts";
+import { planStatements } from "../testing/damaged-statements.ts";
 
 test("a window with an invalid size, advance or retention is rejected with its position", () => {
   const refused = (window: string, reason: RegExp) =>
-    assert.throws(() => planText(`SELECT id, COUNT(*) FROM orders WINDOW ${window} GROUP BY id EMIT CHANGES;`), reason);
+    assert.throws(
+      () => planStatements(`SELECT id, COUNT(*) FROM orders WINDOW ${window} GROUP BY id EMIT CHANGES;`),
+      reason,
+    );
   refused("TUMBLING (SIZE 0 SECONDS)", /column 55: .*at least one millisecond/);
   refused("SESSION (0 SECONDS)", /column 49: .*at least one millisecond/);
   refused("HOPPING (SIZE 1 SECOND, ADVANCE BY 0 SECONDS)", /column 75: .*at least one millisecond/);

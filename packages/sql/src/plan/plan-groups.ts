@@ -5,12 +5,12 @@ import type { Call, Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { Select } from "../parser/select.ts";
 import type { Duration, Window } from "../parser/windows.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { milliseconds } from "../values/durations.ts";
 import { bigint } from "../values/sql-type.ts";
 import { defaultName } from "./default-name.ts";
 import { expressionText } from "./expression-text.ts";
-import { aggregateCall, slotsOf } from "./plan-calls.ts";
+import { aggregateCall, resultColumnSlots } from "./plan-calls.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
 import { windowColumns } from "./read-source.ts";
 import type { KeyColumn, Relation, RelationColumn } from "./relation.ts";
@@ -65,9 +65,9 @@ export function planGroups(
   };
   const windowTexts = windowed.map(({ name }) => expressionText(columnNamed(name), named));
   const known = new Map<string, ColumnSlot>([
-    ...slotsOf(texts, by, 0),
-    ...slotsOf(calls.keys(), aggregates, by.length),
-    ...slotsOf(windowTexts, windowed, by.length + aggregates.length),
+    ...resultColumnSlots(texts, by, 0),
+    ...resultColumnSlots(calls.keys(), aggregates, by.length),
+    ...resultColumnSlots(windowTexts, windowed, by.length + aggregates.length),
   ]);
   return {
     step,
@@ -75,7 +75,7 @@ export function planGroups(
     scope: {
       known: (expression) => known.get(expressionText(expression, named)),
       column(node) {
-        throw new Refusal(node, `${printExpression(node)} must be in GROUP BY or inside an aggregate function.`);
+        throw new StatementError(node, `${printExpression(node)} must be in GROUP BY or inside an aggregate function.`);
       },
     },
   };
@@ -97,7 +97,7 @@ function windowColumn(name: string, source: string): RelationColumn {
 function checkedCall(call: Call, { relation, scope }: PlanStage, context: PlanContext): AggregateCall {
   const result = aggregateCall(call, scope, context);
   if (relation.kind === "STREAM" || result.aggregator.subtract !== undefined) return result;
-  throw new Refusal(
+  throw new StatementError(
     call,
     `${call.name.name} does not support tables, because it cannot remove updated rows from its result. It needs a stream.`,
   );
@@ -114,12 +114,15 @@ function windowOf(window: Window, isFinal: boolean): GroupWindow {
   const sizeMs = spanOf(window.size);
   const advanceMs = window.type === "HOPPING" ? spanOf(window.advanceBy) : sizeMs;
   if (window.type === "HOPPING" && advanceMs > sizeMs)
-    throw new Refusal(
+    throw new StatementError(
       window.advanceBy,
       "ADVANCE BY must not be longer than SIZE, because some rows would be in no window.",
     );
   if (sizeMs / advanceMs > windowsOfRowMax)
-    throw new Refusal(window, `Each row would be in more than ${windowsOfRowMax} windows. ADVANCE BY must be longer.`);
+    throw new StatementError(
+      window,
+      `Each row would be in more than ${windowsOfRowMax} windows. ADVANCE BY must be longer.`,
+    );
   return checkRetention(window, sizeMs, {
     type: window.type,
     sizeMs,
@@ -132,7 +135,7 @@ function windowOf(window: Window, isFinal: boolean): GroupWindow {
 function spanOf(duration: Duration): number {
   const spanMs = milliseconds(duration);
   if (spanMs > 0) return spanMs;
-  throw new Refusal(duration, "A window needs a length of at least one millisecond.");
+  throw new StatementError(duration, "A window needs a length of at least one millisecond.");
 }
 
 /** The retention must cover the window and its grace period. */
@@ -140,7 +143,7 @@ function checkRetention({ retention }: Window, spanMs: number, window: GroupWind
   const { graceMs, retentionMs } = window;
   const neededMs = spanMs + graceMs;
   if (retention === undefined || retentionMs === undefined || retentionMs >= neededMs) return window;
-  throw new Refusal(
+  throw new StatementError(
     retention,
     `RETENTION must be at least as long as the window with its GRACE PERIOD, which is ${neededMs} MILLISECONDS.`,
   );

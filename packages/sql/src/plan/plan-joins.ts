@@ -6,7 +6,7 @@ import { printExpression } from "../parser/print-expression.ts";
 import type { Name } from "../parser/tree.ts";
 import { visit } from "../parser/visit.ts";
 import type { Within } from "../parser/windows.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { milliseconds } from "../values/durations.ts";
 import { isSameType, typeText } from "../values/sql-type.ts";
 import { columnText, expressionText } from "./expression-text.ts";
@@ -46,7 +46,7 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
   const leftSide = joinSide(left, leftOn, context);
   const rightSide = joinSide(right, rightOn, context);
   if (!isSameType(leftSide.on.type, rightSide.on.type))
-    throw new Refusal(
+    throw new StatementError(
       on,
       `Both sides of a join need the same type, but ${leftSide.on.text} is ${typeText(leftSide.on.type)} and ${rightSide.on.text} is ${typeText(rightSide.on.type)}.`,
     );
@@ -76,15 +76,16 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
 
 function refuseTwice({ columns }: Relation, name: Name): void {
   if (columns.some(({ source }) => source === name.name))
-    throw new Refusal(name, `${name.name} is already used in this query. Add an alias with AS.`);
+    throw new StatementError(name, `${name.name} is already used in this query. Add an alias with AS.`);
 }
 
 /** The operand of the join condition for the left side, and the one for the right side. */
 function sidesOf(on: Expression, columns: readonly RelationColumn[], leftWidth: number): [Expression, Expression] {
   if (on.type !== "infix" || on.operator !== "=")
-    throw new Refusal(on, "A join needs exactly one equality, for example ON a.id = b.id.");
+    throw new StatementError(on, "A join needs exactly one equality, for example ON a.id = b.id.");
   const [one, other] = [sideOf(on.left, on, columns, leftWidth), sideOf(on.right, on, columns, leftWidth)];
-  if (one === other) throw new Refusal(on, "Each side of the equality must refer to another source of the join.");
+  if (one === other)
+    throw new StatementError(on, "Each side of the equality must refer to another source of the join.");
   return one === "left" ? [on.left, on.right] : [on.right, on.left];
 }
 
@@ -105,7 +106,7 @@ function sideOf(
   });
   const [side] = sides;
   if (side === undefined || sources.size > 1)
-    throw new Refusal(
+    throw new StatementError(
       expression,
       `${printExpression(expression)} in ${printExpression(on)} must refer to exactly one source.`,
     );
@@ -119,7 +120,7 @@ function joinSide({ step, relation, scope }: PlanStage, on: Expression, context:
   const side = { step, width: relation.columns.length, isTable: relation.kind === "TABLE" };
   const result = { ...side, on: planExpression(on, scope, context), isKey };
   if (!isKey && relation.window !== undefined)
-    throw new Refusal(on, "A source with windowed keys can only be joined by its key.");
+    throw new StatementError(on, "A source with windowed keys can only be joined by its key.");
   return result;
 }
 
@@ -136,18 +137,22 @@ function checkKinds(
   const { kind, source, within, on } = clause;
   const areStreams = !leftSide.isTable && !rightSide.isTable;
   if (areStreams && within === undefined)
-    throw new Refusal(source, "A join of two streams needs WITHIN, the maximum time between their rows.");
-  if (!areStreams && within !== undefined) throw new Refusal(within, "WITHIN is only allowed in joins of two streams.");
+    throw new StatementError(source, "A join of two streams needs WITHIN, the maximum time between their rows.");
+  if (!areStreams && within !== undefined)
+    throw new StatementError(within, "WITHIN is only allowed in joins of two streams.");
   if (leftSide.isTable && !rightSide.isTable)
-    throw new Refusal(source, "A table cannot be joined with a stream. Swap them.");
+    throw new StatementError(source, "A table cannot be joined with a stream. Swap them.");
   if (!leftSide.isTable && rightSide.isTable && (kind === "RIGHT" || kind === "FULL"))
-    throw new Refusal(source, `A stream can be joined with a table by JOIN or LEFT JOIN, not by ${kind} JOIN.`);
+    throw new StatementError(source, `A stream can be joined with a table by JOIN or LEFT JOIN, not by ${kind} JOIN.`);
   if (rightSide.isTable && !rightSide.isKey)
-    throw new Refusal(on, `A table can only be joined by its primary key, but not by ${rightSide.on.text}.`);
+    throw new StatementError(on, `A table can only be joined by its primary key, but not by ${rightSide.on.text}.`);
   if (leftSide.isTable && !leftSide.isKey && (kind === "RIGHT" || kind === "FULL"))
-    throw new Refusal(source, `A foreign-key join must be a JOIN or LEFT JOIN, not a ${kind} JOIN.`);
+    throw new StatementError(source, `A foreign-key join must be a JOIN or LEFT JOIN, not a ${kind} JOIN.`);
   if (JSON.stringify(left.window) !== JSON.stringify(right.window))
-    throw new Refusal(source, "A source with windowed keys can only be joined with one that has the same windows.");
+    throw new StatementError(
+      source,
+      "A source with windowed keys can only be joined with one that has the same windows.",
+    );
 }
 
 /** Determines which columns have the value of the key. If none always has it, a column is appended for it. */

@@ -1,7 +1,7 @@
 /** Plans a pull query, which also has ORDER BY and LIMIT. */
 import type { Expression } from "../parser/expression-tree.ts";
 import type { Select } from "../parser/select.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { PlanContext } from "./plan-context.ts";
 import { itemsOfResult, type PlannedQuery, planClauses, planProjection } from "./plan-select.ts";
 import type { ProjectionItem } from "./select-items.ts";
@@ -16,12 +16,12 @@ export interface PlannedPull extends PlannedQuery {
 export function planPull(select: Select, context: PlanContext): PlannedPull {
   const { window, partitionBy, orderBy, joins } = select;
   if (window !== undefined)
-    throw new Refusal(window, "WINDOW is not allowed in pull queries: add EMIT CHANGES at the end.");
+    throw new StatementError(window, "WINDOW is not allowed in pull queries: add EMIT CHANGES at the end.");
   const [key] = partitionBy;
-  if (key !== undefined) throw new Refusal(key, "PARTITION BY is only allowed in queries that write a stream.");
+  if (key !== undefined) throw new StatementError(key, "PARTITION BY is only allowed in queries that write a stream.");
   const within = joins.find((join) => join.within !== undefined);
   if (within !== undefined)
-    throw new Refusal(within, "Two streams cannot be joined in a pull query: add EMIT CHANGES.");
+    throw new StatementError(within, "Two streams cannot be joined in a pull query: add EMIT CHANGES.");
   const stage = planClauses(select, context, undefined);
   const items = itemsOfResult(select, stage, context, undefined);
   const orders = orderBy.map(({ by }, index) => ({ name: `ORDER_${index}`, expression: ordered(by, items) }));
@@ -44,7 +44,7 @@ function ordered(by: Expression, items: readonly ProjectionItem[]): Expression {
   if (by.type === "number") {
     const item = items[Number(by.digits) - 1];
     if (item === undefined)
-      throw new Refusal(by, `The result has ${items.length} columns, so there is no column ${by.digits}.`);
+      throw new StatementError(by, `The result has ${items.length} columns, so there is no column ${by.digits}.`);
     return item.expression;
   }
   if (by.type !== "column" || by.source !== undefined) return by;

@@ -5,12 +5,12 @@ import { printExpression } from "../parser/print-expression.ts";
 import type { Select } from "../parser/select.ts";
 import type { SourceKind } from "../parser/statements/create-source.ts";
 import { visit } from "../parser/visit.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { KeyWindow } from "../sources/source.ts";
 import { type SqlType, varchar } from "../values/sql-type.ts";
 import { defaultName } from "./default-name.ts";
 import { columnText, expressionText } from "./expression-text.ts";
-import { callsOf, slotsOf, tableCall } from "./plan-calls.ts";
+import { callsOf, resultColumnSlots, tableCall } from "./plan-calls.ts";
 import { type PlanContext, planCondition, planExpression } from "./plan-context.ts";
 import { planGroups } from "./plan-groups.ts";
 import { planSources } from "./plan-joins.ts";
@@ -68,7 +68,7 @@ export function planProjection(
   const keys = into === undefined ? [] : keyItems(items, stage.relation, into, select);
   const values = items.filter((item) => !keys.includes(item));
   if (into !== undefined) refuseTakenNames(items);
-  if (values.length === 0) throw new Refusal(select, `${into} needs at least one value column.`);
+  if (values.length === 0) throw new StatementError(select, `${into} needs at least one value column.`);
   const columns = values.map(({ expression }) => planExpression(expression, stage.scope, context));
   const keyIndexes = into === undefined ? keyIndexesOf(stage.relation) : undefined;
   const shown = ({ expression }: ProjectionItem): Pick<OutputColumn, "keyIndex"> =>
@@ -104,9 +104,9 @@ export function planClauses(select: Select, context: PlanContext, into: string |
   const aggregateCalls = callsOf("aggregate", grouped, stage.relation, context);
   const [firstCall] = aggregateCalls.values();
   if (firstCall !== undefined && groupBy.length === 0 && into !== undefined)
-    throw new Refusal(firstCall, `${firstCall.name.name} needs GROUP BY.`);
+    throw new StatementError(firstCall, `${firstCall.name.name} needs GROUP BY.`);
   if (tableCalls.size > 0 && groupBy.length > 0)
-    throw new Refusal(
+    throw new StatementError(
       select,
       "A query with GROUP BY cannot use table functions. Use them in a separate query before it.",
     );
@@ -115,25 +115,26 @@ export function planClauses(select: Select, context: PlanContext, into: string |
   if (groupBy.length > 0 || firstCall !== undefined) {
     if (firstCall === undefined) {
       refuseUnknownCalls(grouped, context);
-      throw new Refusal(select, "GROUP BY needs an aggregate function such as COUNT(*) in SELECT or HAVING.");
+      throw new StatementError(select, "GROUP BY needs an aggregate function such as COUNT(*) in SELECT or HAVING.");
     }
     stage = planGroups(stage, select, aggregateCalls, { ...context, wideSums: wideSumsOf(select, context, into) });
-  } else if (window !== undefined) throw new Refusal(window, "WINDOW needs GROUP BY.");
+  } else if (window !== undefined) throw new StatementError(window, "WINDOW needs GROUP BY.");
   if (emit === "FINAL" && window === undefined)
-    throw new Refusal(select, "EMIT FINAL needs a WINDOW, because other results are never final.");
+    throw new StatementError(select, "EMIT FINAL needs a WINDOW, because other results are never final.");
   if (having === undefined) return stage;
-  if (firstCall === undefined) throw new Refusal(having, "HAVING needs GROUP BY. Use WHERE to filter single rows.");
+  if (firstCall === undefined)
+    throw new StatementError(having, "HAVING needs GROUP BY. Use WHERE to filter single rows.");
   return filtered(stage, having, context, "HAVING");
 }
 
 /** Whether the query reads rows that come from a database. */
-export function readsDatabase({ from, joins }: Select, { source }: PlanContext): boolean {
+export function readsChangeEvents({ from, joins }: Select, { source }: PlanContext): boolean {
   return [from, ...joins.map((join) => join.source)].some(({ name }) => source(name).isOfDatabase === true);
 }
 
 /** Sums over a database's rows are as wide as there. Stored results of other queries keep the types of ksqlDB. */
 function wideSumsOf(select: Select, context: PlanContext, into: string | undefined): readonly ("INT" | "DECIMAL")[] {
-  if (readsDatabase(select, context)) return ["INT", "DECIMAL"];
+  if (readsChangeEvents(select, context)) return ["INT", "DECIMAL"];
   return into === undefined ? ["DECIMAL"] : [];
 }
 
@@ -158,13 +159,13 @@ function exploded(stage: PlanStage, found: ReturnType<typeof callsOf>, context: 
   const { relation, scope } = stage;
   if (relation.kind === "TABLE") {
     const [call] = found.values();
-    throw new Refusal(
+    throw new StatementError(
       call ?? { at: { start: 0, end: 0 } },
       "Table functions are only allowed for streams, not for tables.",
     );
   }
   const calls = [...found.values()].map((call) => tableCall(call, scope, context));
-  const known = slotsOf(found.keys(), calls, relation.columns.length);
+  const known = resultColumnSlots(found.keys(), calls, relation.columns.length);
   return { step: { type: "explode", from: stage.step, calls }, relation, scope: scopeOf(relation, known) };
 }
 
@@ -178,10 +179,10 @@ function rekeyed(
   const [first, second] = partitionBy;
   if (first === undefined) return stage;
   if (relation.kind === "TABLE")
-    throw new Refusal(first, "PARTITION BY is only allowed for streams. A table keeps its primary key.");
-  if (groupBy.length > 0) throw new Refusal(first, "PARTITION BY and GROUP BY cannot be combined.");
+    throw new StatementError(first, "PARTITION BY is only allowed for streams. A table keeps its primary key.");
+  if (groupBy.length > 0) throw new StatementError(first, "PARTITION BY and GROUP BY cannot be combined.");
   if (relation.window !== undefined)
-    throw new Refusal(first, "The key of a stream with windowed keys cannot be changed.");
+    throw new StatementError(first, "The key of a stream with windowed keys cannot be changed.");
   if (first.type === "null" && second === undefined)
     return {
       ...stage,
@@ -193,7 +194,7 @@ function rekeyed(
   });
   const keys = partitionBy.map((expression, index): KeyColumn => {
     const type = by[index]?.type;
-    if (type === undefined) throw new Refusal(expression, "Its type is unknown.");
+    if (type === undefined) throw new StatementError(expression, "Its type is unknown.");
     return { type, name: defaultName(expression), texts: [expressionText(expression, relation)], expression };
   });
   const isSame =
@@ -229,13 +230,13 @@ function keyItems(
       const [item, other] = items.filter((each) => texts.get(each) === text);
       if (item === undefined) continue;
       if (other !== undefined)
-        throw new Refusal(
+        throw new StatementError(
           other.expression,
           `The key column ${item.name} is in the result twice. Use AS_VALUE(…) for the copy in the value.`,
         );
       return item;
     }
-    throw new Refusal(
+    throw new StatementError(
       select,
       `The result needs the key of ${into}: add ${key.texts.map((text) => named(text, key, relation)).join(" or ")} to SELECT.`,
     );
@@ -254,7 +255,7 @@ function named(text: string, key: KeyColumn, { columns }: Relation): string {
 function refuseTakenNames(items: readonly ProjectionItem[]): void {
   for (const { name, expression } of items)
     if (pseudoColumnNames.has(name))
-      throw new Refusal(expression, `${name} is the name of a pseudo column. Add an alias with AS.`);
+      throw new StatementError(expression, `${name} is the name of a pseudo column. Add an alias with AS.`);
 }
 
 function typeOfKey(key: KeyColumn | undefined): SqlType {

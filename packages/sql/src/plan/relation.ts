@@ -7,7 +7,7 @@ import type { ColumnSlot } from "../expressions/scope.ts";
 import type { Column, Expression } from "../parser/expression-tree.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { SourceKind } from "../parser/statements/create-source.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { KeyWindow } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
 
@@ -96,16 +96,16 @@ export function columnIndex({ columns }: Pick<Relation, "columns">, node: Column
   if (first === undefined) {
     const sources = new Set(columns.map((column) => column.source));
     if (source !== undefined && !columns.some(findRelationSource(columns, source.name)))
-      throw new Refusal(
+      throw new StatementError(
         node,
         `${source.name} is not a stream or table of this query.${didYouMean(source.name, sources)}`,
       );
     const names = columns.map((column) => column.name);
-    throw new Refusal(node, `Column ${written} does not exist.${didYouMean(name.name, names)}`);
+    throw new StatementError(node, `Column ${written} does not exist.${didYouMean(name.name, names)}`);
   }
   if (second !== undefined) {
     const all = found.map((index) => `${columns[index]?.source}.${written}`);
-    throw new Refusal(node, `${written} is ambiguous: it could be ${all.join(" or ")}.`);
+    throw new StatementError(node, `${written} is ambiguous: it could be ${all.join(" or ")}.`);
   }
   return first;
 }
@@ -115,9 +115,9 @@ export function didYouMean(written: string, names: Iterable<string>): string {
   return nearest === undefined ? "" : ` Did you mean ${nearest}?`;
 }
 
-export function slotOf(relation: Pick<Relation, "columns">, node: Column): ColumnSlot {
+export function columnSlotOf(relation: Pick<Relation, "columns">, node: Column): ColumnSlot {
   const index = columnIndex(relation, node);
   const column = relation.columns[index];
-  if (column === undefined) throw new Refusal(node, `Column ${node.name.name} does not exist.`);
+  if (column === undefined) throw new StatementError(node, `Column ${node.name.name} does not exist.`);
   return { index, type: column.type };
 }

@@ -2,11 +2,11 @@
 
 import type { Expression } from "../parser/expression-tree.ts";
 import type { Node } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { TimestampColumn } from "../sources/source.ts";
 import { typeText } from "../values/sql-type.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
-import { type Relation, slotOf } from "./relation.ts";
+import { columnSlotOf, type Relation } from "./relation.ts";
 import { scopeOf } from "./stage.ts";
 import type { PlannedExpression } from "./steps.ts";
 
@@ -21,15 +21,15 @@ export function rowTime(
 ): PlannedExpression {
   const { at } = node;
   const name: Expression = { type: "column", name: { name: column, at }, at };
-  const { kind } = slotOf(relation, name).type;
+  const { kind } = columnSlotOf(relation, name).type;
   if (format !== undefined && kind !== "VARCHAR")
-    throw new Refusal(node, `TIMESTAMP_FORMAT requires a VARCHAR column, but ${column} is ${kind}.`);
+    throw new StatementError(node, `TIMESTAMP_FORMAT requires a VARCHAR column, but ${column} is ${kind}.`);
   const expression = kind === "VARCHAR" ? timeOfText(name, format) : name;
   const result = planExpression(expression, scopeOf({ kind: "STREAM", keys: [], ...relation }), context);
   if (result.type.kind === "BIGINT" || result.type.kind === "TIMESTAMP")
     // A row without a timestamp is skipped: Kafka Streams skips records with a negative one.
     return { ...result, evaluate: (row) => result.evaluate(row) ?? -1 };
-  throw new Refusal(
+  throw new StatementError(
     node,
     `TIMESTAMP requires a column of BIGINT, TIMESTAMP or VARCHAR, but ${column} is ${typeText(result.type)}.`,
   );

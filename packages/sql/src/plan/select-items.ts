@@ -2,7 +2,7 @@
 import type { Expression } from "../parser/expression-tree.ts";
 import type { AllColumns, SelectItem } from "../parser/select.ts";
 import type { Node } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { defaultName } from "./default-name.ts";
 import { columnText } from "./expression-text.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
@@ -60,7 +60,7 @@ function refuseTwice(items: readonly ProjectionItem[]): void {
   const names = new Set<string>();
   for (const { name, expression } of items) {
     if (names.has(name))
-      throw new Refusal(expression, `The result has the column ${name} twice. Add an alias with AS.`);
+      throw new StatementError(expression, `The result has the column ${name} twice. Add an alias with AS.`);
     names.add(name);
   }
 }
@@ -94,7 +94,7 @@ function shortName(expression: Expression, relation: Relation): string | undefin
 
 function allFields(of: Expression, node: Node, { scope }: PlanStage, context: PlanContext): Unnamed[] {
   const { type, text } = planExpression(of, scope, context);
-  if (type.kind !== "STRUCT") throw new Refusal(node, `${text} is not a STRUCT, so it has no fields.`);
+  if (type.kind !== "STRUCT") throw new StatementError(node, `${text} is not a STRUCT, so it has no fields.`);
   return type.fields.map(({ name }) => ({
     name,
     expression: { type: "field", of, name: { name, at: node.at }, at: node.at },
@@ -108,7 +108,7 @@ function allColumns(item: AllColumns, relation: Relation, context: PlanContext, 
   const only = item.source?.name;
   const isMeant = only === undefined ? undefined : findRelationSource(columns, only);
   if (isMeant !== undefined && !columns.some(isMeant))
-    throw new Refusal(item, `${only} is not a stream or table of this query.`);
+    throw new StatementError(item, `${only} is not a stream or table of this query.`);
   const nameOf = ({ source, name }: RelationColumn): string => (isJoin && source !== "" ? `${source}_${name}` : name);
   const columnOf = (column: RelationColumn): Unnamed => ({
     name: nameOf(column),

@@ -1,7 +1,7 @@
 /** An intermediate result of the planner: the last step, its columns, and the scope of expressions. */
 import type { ColumnSlot, Scope } from "../expressions/scope.ts";
 import { expressionText } from "./expression-text.ts";
-import { type Relation, slotOf } from "./relation.ts";
+import { columnSlotOf, type Relation } from "./relation.ts";
 import type { Step } from "./steps.ts";
 
 export interface PlanStage {
@@ -13,7 +13,7 @@ export interface PlanStage {
 /** `known` has the expressions whose value is already in the row, by their canonical text. */
 export function scopeOf(relation: Relation, known: ReadonlyMap<string, ColumnSlot> = new Map()): Scope {
   return {
-    column: (node) => slotOf(relation, node),
+    column: (node) => columnSlotOf(relation, node),
     known: (expression) => (known.size === 0 ? undefined : known.get(expressionText(expression, relation))),
   };
 }

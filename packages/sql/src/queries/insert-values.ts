@@ -12,9 +12,9 @@ import type { Node } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { didYouMean } from "../plan/relation.ts";
 import { scopeOf } from "../plan/stage.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
-import { insertLosses } from "../values/insert-losses.ts";
+import { lossyInsertWarnings } from "../values/insert-losses.ts";
 import { takeMisfits } from "../values/misfits.ts";
 import { bigint } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -38,12 +38,12 @@ export function recordOf(insert: InsertValues, source: Source, context: PlanCont
   const own = source.columns.filter(({ role }) => role === "key" || role === "value");
   const columns = names.length === 0 ? own : names.map((name) => columnCalled(name, source, own));
   if (columns.length !== values.length)
-    throw new Refusal(insert, `There are ${columns.length} columns, but ${values.length} values.`);
+    throw new StatementError(insert, `There are ${columns.length} columns, but ${values.length} values.`);
   const given = new Map<string, SqlValue>();
   const losses = new Set<string>();
   for (const [index, column] of columns.entries()) {
     const value = values[index];
-    if (given.has(column.name)) throw new Refusal(names[index] ?? insert, `${column.name} is specified twice.`);
+    if (given.has(column.name)) throw new StatementError(names[index] ?? insert, `${column.name} is specified twice.`);
     if (value !== undefined) given.set(column.name, evaluateForColumn(value, column, context, losses));
   }
   const record = recordOfValues(given, source, insert);
@@ -56,7 +56,7 @@ function columnCalled(name: Named, source: Source, own: readonly SourceColumn[])
   const column = [timeColumn, ...own].find((each) => each.name === name.name);
   if (column !== undefined) return column;
   const names = own.map((each) => each.name);
-  throw new Refusal(name, `${source.name} has no column ${name.name}.${didYouMean(name.name, names)}`);
+  throw new StatementError(name, `${source.name} has no column ${name.name}.${didYouMean(name.name, names)}`);
 }
 
 /** Evaluates an expression without columns, and converts it to the type of the column. Adds to `losses`. */
@@ -71,29 +71,33 @@ export function evaluateForColumn(
     const lines = expression.value.split(/[\r\n]/);
     const bytes = bytesOfText(lines.map((line) => line.trim()).join(""), "base64");
     if (bytes !== undefined) return bytes;
-    throw new Refusal(expression, "This is not valid Base64. For the bytes of a text use TO_BYTES(text, 'utf8').");
+    throw new StatementError(
+      expression,
+      "This is not valid Base64. For the bytes of a text use TO_BYTES(text, 'utf8').",
+    );
   }
   const given = compile(expression, scopeOf({ kind: "STREAM", columns: [], keys: [] }), context);
   const value = coerce(given, type, expression);
   takeMisfits();
   try {
     if (given.type !== null)
-      for (const loss of insertLosses(given.evaluate([]), given.type, type, name)) losses?.add(loss);
+      for (const loss of lossyInsertWarnings(given.evaluate([]), given.type, type, name)) losses?.add(loss);
     const result = value.evaluate([]);
     for (const misfit of takeMisfits()) losses?.add(`${name}: ${misfit}`);
     return result;
   } catch (error) {
     const reason = messageOf(error);
-    throw new Refusal(expression, `${printExpression(expression)} cannot be evaluated: ${reason}`);
+    throw new StatementError(expression, `${printExpression(expression)} cannot be evaluated: ${reason}`);
   }
 }
 
 export function checkWritable({ name, isReadOnly, columns, window, envelope }: Source, node: Node): void {
-  if (isReadOnly) throw new Refusal(node, `${name} is read-only, because it was created with CREATE SOURCE.`);
-  if (envelope !== undefined) throw new Refusal(node, `${name} is read-only, because it has an ENVELOPE.`);
-  if (window !== undefined) throw new Refusal(node, `${name} has windowed keys, so only queries can write to it.`);
+  if (isReadOnly) throw new StatementError(node, `${name} is read-only, because it was created with CREATE SOURCE.`);
+  if (envelope !== undefined) throw new StatementError(node, `${name} is read-only, because it has an ENVELOPE.`);
+  if (window !== undefined)
+    throw new StatementError(node, `${name} has windowed keys, so only queries can write to it.`);
   if (columns.some(({ role }) => role !== "key" && role !== "value"))
-    throw new Refusal(node, `${name} has header columns, which INSERT does not support.`);
+    throw new StatementError(node, `${name} has header columns, which INSERT does not support.`);
 }
 
 /** Missing columns are NULL. */
@@ -104,14 +108,14 @@ export function recordOfValues(given: ReadonlyMap<string, SqlValue>, source: Sou
   const keyValues = valuesOf(keys);
   if (source.kind === "TABLE" && keyValues.includes(null)) {
     const names = keys.map(({ name }) => name).join(", ");
-    throw new Refusal(node, `A row of the table ${source.name} needs its key ${names}.`);
+    throw new StatementError(node, `A row of the table ${source.name} needs its key ${names}.`);
   }
   const time = given.get(timeColumn.name) ?? null;
   const misfits: string[] = [];
   const report = (misfit: string): void => void misfits.push(misfit);
   const value = bytesOf(formatOf(source.valueFormat, values, "value").encode(valuesOf(values), 0, report));
   if (value === null && source.kind === "TABLE")
-    throw new Refusal(
+    throw new StatementError(
       node,
       `INSERT cannot delete rows, but ${source.valueFormat.name} encodes a single NULL column as a tombstone.`,
     );

@@ -7,10 +7,10 @@ import { printJson } from "@samsa/values";
 import type { RecordPart } from "../formats/format-of.ts";
 import { detectDocument } from "../formats/registry/schema-documents.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
-import { originOf } from "../graph/row-reader.ts";
+import { recordOriginOf } from "../graph/row-reader.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { PrintTopic } from "../parser/statements/print-topic.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { escapeControlCharacters } from "../values/readable-text.ts";
 import { timestampText } from "../values/time-text.ts";
 import { DetectedFormat } from "./detected-format.ts";
@@ -32,11 +32,11 @@ export function printTopic(
   if (!names.includes(topic.value)) {
     const nearest = nearestName(topic.value, names) ?? names.find((name) => isSameWord(name, topic.value));
     const hint = nearest === undefined ? "SHOW TOPICS lists the existing ones." : `Did you mean ${nearest}?`;
-    throw new Refusal(topic, `Topic ${topic.value} does not exist. ${hint}`);
+    throw new StatementError(topic, `Topic ${topic.value} does not exist. ${hint}`);
   }
   const every = Number(interval);
   if (!Number.isSafeInteger(every) || every < 1)
-    throw new Refusal(statement, "INTERVAL must be a whole number of at least 1.");
+    throw new StatementError(statement, "INTERVAL must be a whole number of at least 1.");
   return printedLines(statement, every, limit === undefined ? Number.POSITIVE_INFINITY : Number(limit), options);
 }
 
@@ -66,7 +66,7 @@ async function* printedLines(
       for (const part of ["key", "value"] as const) {
         const bytes = record[part];
         if (bytes === null) continue;
-        const origin = originOf(part, record.headers?.headers ?? []);
+        const origin = recordOriginOf(part, record.headers?.headers ?? []);
         const document =
           registry && failures[part] < failuresMax ? await detectDocument(registry, bytes, origin) : undefined;
         formats[part].see(bytes, document?.format);

@@ -6,7 +6,7 @@ import type { Kafka } from "@samsa/client";
 import { Builder, bytes, test, type ValueType } from "@samsa/streams";
 import { sourcesOf } from "../catalogue/new-query.ts";
 import { buildGraph } from "../graph/build-graph.ts";
-import { type ProcessingLog, processorNamer } from "../graph/graph-context.ts";
+import { type ProcessingLog, processorNameGenerator } from "../graph/graph-context.ts";
 import { keyReader } from "../graph/key-writer.ts";
 import { keyWithoutWindow, prepareSchemas } from "../graph/row-reader.ts";
 import type { PlannedQuery } from "../plan/plan-select.ts";
@@ -46,7 +46,7 @@ export async function* pushRows(
     keyFormat: { name: "JSON" },
     from: () => from,
     log,
-    nameOf: processorNamer(),
+    nameOf: processorNameGenerator(),
   });
   const results: ResultRow[] = [];
   const stream = flow.kind === "stream" ? flow.stream : flow.table.toStream();

@@ -2,7 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import { sleep, type World } from "@samsa/env";
 import type { AssertTopic } from "../parser/statements/assert-existence.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { milliseconds } from "../values/durations.ts";
 import type { AssertionResult } from "./entities.ts";
@@ -33,7 +33,7 @@ export async function assertTopic(
 function expectedProperties({ properties }: AssertTopic): SourceProperties {
   for (const property of properties)
     if (!comparable.has(property.name.name.toUpperCase()))
-      throw new Refusal(property, "ASSERT TOPIC only supports PARTITIONS and REPLICAS.");
+      throw new StatementError(property, "ASSERT TOPIC only supports PARTITIONS and REPLICAS.");
   return readSourceProperties(properties);
 }
 

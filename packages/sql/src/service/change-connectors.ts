@@ -1,7 +1,7 @@
 /** CREATE and DROP CONNECTOR, which a Connect worker carries out. */
 import type { CreateConnector, DropConnector } from "../parser/statements/connectors.ts";
 import type { Literal, Property } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { ConnectApi, missingConnectorMessage, type SendToConnect } from "./connect-api.ts";
 import type { CreatedConnector, DroppedConnector, Warning } from "./entities.ts";
 
@@ -25,7 +25,7 @@ export async function dropConnector(
   const names = await api.names();
   if (!names.includes(name.name)) {
     const message = missingConnectorMessage(name.name, names);
-    if (!isIfExists) throw new Refusal(name, message);
+    if (!isIfExists) throw new StatementError(name, message);
     return { "@type": "warning_entity", message };
   }
   await api.delete(name.name);

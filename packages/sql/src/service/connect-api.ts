@@ -1,6 +1,6 @@
 /** Kafka Connect's REST API, as far as statements need it. */
 import type { Node } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import type { ConnectorInfo, ConnectorStateInfo } from "./entities.ts";
 
 /** Sends a request to a Connect worker. Rejects with an Error that has the worker's message. */
@@ -16,7 +16,8 @@ export class ConnectApi {
 
   /** Throws a Refusal if the server has no worker. */
   constructor(statement: Node, send: SendToConnect | undefined) {
-    if (send === undefined) throw new Refusal(statement, "This server has no Connect worker. Set ksql.connect.url.");
+    if (send === undefined)
+      throw new StatementError(statement, "This server has no Connect worker. Set ksql.connect.url.");
     this.#send = send;
   }
 

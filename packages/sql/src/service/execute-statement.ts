@@ -14,7 +14,7 @@ import { printStatement } from "../parser/print-statement.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
 import { recordOf } from "../queries/insert-values.ts";
-import { Refusal, withSqlErrors } from "../refusal.ts";
+import { StatementError, withSqlErrors } from "../refusal.ts";
 import { fetchWriterSchemas } from "../sources/ready-to-write.ts";
 import type { RecordProducer } from "../users/user-producer.ts";
 import type { StatementState } from "../users/visible-state.ts";
@@ -53,10 +53,10 @@ export function validateStatements(
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
     else if (statement.type === "set") {
       const invalidReason = settingError(statement.name.value, statement.value.value);
-      if (invalidReason !== undefined) throw new Refusal(statement, invalidReason);
+      if (invalidReason !== undefined) throw new StatementError(statement, invalidReason);
       session.set(statement.name.value, statement.value.value);
     } else if (statement.type === "select" || statement.type === "print topic")
-      throw new Refusal(statement, "SELECT and PRINT are queries; send them to /query or /query-stream.");
+      throw new StatementError(statement, "SELECT and PRINT are queries; send them to /query or /query-stream.");
   }
 }
 
@@ -77,7 +77,7 @@ export async function executeStatement(statement: Statement, context: StatementC
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.
-    if (error instanceof Refusal)
+    if (error instanceof StatementError)
       withSqlErrors(context.written, () => {
         throw error;
       });
@@ -125,7 +125,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     case "drop connector":
       return dropConnector(statement, context.sendToConnect);
     default:
-      throw new Refusal(statement, `${printStatement(statement)} is not supported yet.`);
+      throw new StatementError(statement, `${printStatement(statement)} is not supported yet.`);
   }
 }
 

@@ -5,9 +5,9 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { Source } from "../sources/source.ts";
-import { topicsOfOtherAuthors, topicUseOf } from "../users/authorship.ts";
+import { topicAccessOf, topicsOfOtherAuthors } from "../users/authorship.ts";
 import { hasAllPermissions, requirePermissions } from "../users/require-permissions.ts";
-import type { AclLoader, AuthenticatedUser, Author, TopicUse } from "../users/user.ts";
+import type { AclLoader, AuthenticatedUser, Author, TopicAccess } from "../users/user.ts";
 import type { NewStatement } from "./log/statement-log.ts";
 import { registerSchemas } from "./schemas/register-schemas.ts";
 import { checkTopicsOf, ensureTopic, startOffsetsOf } from "./source-topics.ts";
@@ -32,7 +32,7 @@ export async function prepareStatement(
     await requirePermissions(user, { writes, deletes: deletedTopic === undefined ? [] : [deletedTopic] });
   const query = [...catalogue.queries.values()].find(({ id, plan }) => before.queries.get(id)?.plan !== plan);
   const target = query === undefined ? undefined : catalogue.sources.get(query.into);
-  const use = query === undefined || target === undefined ? { reads: [], writes: [] } : topicUseOf(query, target);
+  const use = query === undefined || target === undefined ? { reads: [], writes: [] } : topicAccessOf(query, target);
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
   const isShared = query !== undefined && query.id === queryId;
   if (isShared && target !== undefined) await checkTopicsOf(kafka, query, target);
@@ -66,7 +66,7 @@ function refuse(error: unknown, topic: string, user: AuthenticatedUser | undefin
  */
 async function authorOf(
   user: AuthenticatedUser,
-  use: TopicUse,
+  use: TopicAccess,
   kafka: Kafka,
   readRules: AclLoader | undefined,
 ): Promise<Author> {

@@ -4,11 +4,11 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
-import { rowsOf, fromBeginning as session, startNodeBed, until } from "../../tools/node-bed.ts";
+import { fromBeginning as session, sortedJsonRows, startTestNodeFixture, until } from "../../tools/node-bed.ts";
 import { openService } from "./open-service.ts";
 import type { SqlService } from "./sql-service.ts";
 
-const { brokers, kafka, directory } = await startNodeBed();
+const { brokers, kafka, directory } = await startTestNodeFixture();
 
 function open(name: string): Promise<SqlService> {
   return openService({ brokers, stateDirectory: join(directory, name), logger: silentLogger });
@@ -41,7 +41,7 @@ test("two SQL servers share streams, queries and query terminations", async () =
     session,
   );
   for (const service of [first, second])
-    await until(async () => `${await rowsOf(service, "SELECT * FROM `by-city`;")}` === '["Oslo",3]');
+    await until(async () => `${await sortedJsonRows(service, "SELECT * FROM `by-city`;")}` === '["Oslo",3]');
   assert.notDeepEqual(await left(), []);
 
   // One server is down when the query ends.

@@ -1,7 +1,7 @@
 /** Creates the missing topics of new streams, tables and queries, and checks that existing ones match. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { checkTopics } from "@samsa/streams";
-import type { TopicOfSource } from "../catalogue/apply-statement.ts";
+import type { SourceTopic } from "../catalogue/apply-statement.ts";
 import { sourcesOf } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { offsetResetOf } from "../catalogue/settings.ts";
@@ -9,10 +9,7 @@ import { queryGraph } from "../graph/query-graph.ts";
 import type { Source } from "../sources/source.ts";
 
 /** Rejects with an Error whose message is shown to the user. */
-export async function ensureTopic(
-  kafka: Kafka,
-  { name, properties, likeTopic, isTable }: TopicOfSource,
-): Promise<void> {
+export async function ensureTopic(kafka: Kafka, { name, properties, likeTopic, isTable }: SourceTopic): Promise<void> {
   const { topics } = kafka.admin();
   const [there] = await topics.describe([name]);
   const { partitions, replicas, retentionMs, cleanupPolicy } = properties;

@@ -22,7 +22,7 @@ import { sourceReader } from "../queries/pull/source-rows.ts";
 import { withTimeSlices } from "../queries/pull/time-slices.ts";
 import { pushRows } from "../queries/push-query.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
-import { Refusal, withSqlErrors } from "../refusal.ts";
+import { StatementError, withSqlErrors } from "../refusal.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { producerOf, type RecordProducer } from "../users/user-producer.ts";
@@ -105,10 +105,11 @@ export class SqlService implements Engine {
       await requirePermissions(user, { reads: topicsOf(statement, state.catalogue) });
     const topics = statement?.type === "print topic" ? await this.#parts.kafka.admin().topics.list() : [];
     return withSqlErrors(text, () => {
-      if (statement === undefined) throw new Refusal({ at: { start: 0, end: 0 } }, "The text contains no statement.");
-      if (second !== undefined) throw new Refusal(second, "Only one query is allowed at a time.");
+      if (statement === undefined)
+        throw new StatementError({ at: { start: 0, end: 0 } }, "The text contains no statement.");
+      if (second !== undefined) throw new StatementError(second, "Only one query is allowed at a time.");
       if (statement.type === "select") return this.#select(statement, { state, session, signal });
-      if (statement.type !== "print topic") throw new Refusal(statement, "Only SELECT and PRINT return rows.");
+      if (statement.type !== "print topic") throw new StatementError(statement, "Only SELECT and PRINT return rows.");
       const names = topics.map(({ name }) => name);
       return this.#print(statement, names, state, signal);
     });

@@ -1,5 +1,5 @@
 /** Prepares a stream or table for writing. */
-import { isWrapped } from "../formats/format-of.ts";
+import { hasWrappedColumns } from "../formats/format-of.ts";
 import { columnsOf, type Source } from "./source.ts";
 
 /** Fetches the schemas that its keys and values are written with. Rejects if the columns do not fit them. */
@@ -10,6 +10,7 @@ export async function fetchWriterSchemas(source: Source): Promise<void> {
     ["value", source.valueFormat],
   ] as const) {
     const columns = columnsOf(source, part);
-    if (part === "value" || columns.length > 0) await format.schemas?.ready(columns, isWrapped(format, columns, part));
+    if (part === "value" || columns.length > 0)
+      await format.schemas?.ready(columns, hasWrappedColumns(format, columns, part));
   }
 }

@@ -5,7 +5,7 @@ import type { NullableRepresentation } from "../formats/typed/generated-schema.t
 import { printLiteral } from "../parser/names.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { Property } from "../parser/tree.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { millisecondsOfText } from "../values/durations.ts";
 import type { Envelope, KeyWindow } from "./source.ts";
 
@@ -69,13 +69,13 @@ export function readSourceProperties(properties: readonly Property[]): SourcePro
   const given = new Map<string, Property>();
   for (const property of properties) {
     const name = property.name.name.toUpperCase();
-    if (given.has(name)) throw new Refusal(property, `${name} is specified twice.`);
+    if (given.has(name)) throw new StatementError(property, `${name} is specified twice.`);
     given.set(name, property);
   }
   refuseBoth(given, "FORMAT", "KEY_FORMAT");
   refuseBoth(given, "FORMAT", "VALUE_FORMAT");
   if (given.has("VALUE_AVRO_SCHEMA_FULL_NAME") && given.has("VALUE_SCHEMA_FULL_NAME"))
-    throw new Refusal(
+    throw new StatementError(
       properties[0] as Property,
       "VALUE_AVRO_SCHEMA_FULL_NAME is the old name of VALUE_SCHEMA_FULL_NAME. Use only one.",
     );
@@ -88,7 +88,7 @@ function readProperty(name: string, property: Property): Partial<SourcePropertie
   if (reader !== undefined) return reader(property);
   if ((windowProperties as readonly string[]).includes(name)) return {};
   const nearest = nearestName(name, [...readers.keys(), ...windowProperties]);
-  throw new Refusal(
+  throw new StatementError(
     property,
     nearest === undefined
       ? `Unknown property ${name}. Expected one of ${[...readers.keys(), ...windowProperties].join(", ")}.`
@@ -99,42 +99,42 @@ function readProperty(name: string, property: Property): Partial<SourcePropertie
 function refuseBoth(given: ReadonlyMap<string, Property>, one: string, other: string): void {
   const property = given.get(other);
   if (given.has(one) && property !== undefined)
-    throw new Refusal(property, `Use either ${one}, which sets both key and value, or ${other}.`);
+    throw new StatementError(property, `Use either ${one}, which sets both key and value, or ${other}.`);
 }
 
 function readWindow(given: ReadonlyMap<string, Property>): Partial<SourceProperties> {
   const [type, size] = windowProperties.map((name) => given.get(name));
   if (type === undefined) {
-    if (size !== undefined) throw new Refusal(size, "WINDOW_SIZE needs a WINDOW_TYPE, such as 'TUMBLING'.");
+    if (size !== undefined) throw new StatementError(size, "WINDOW_SIZE needs a WINDOW_TYPE, such as 'TUMBLING'.");
     return {};
   }
   const word = textOf(type).toUpperCase();
   if (word === "SESSION") {
-    if (size !== undefined) throw new Refusal(size, "WINDOW_SIZE is not allowed for SESSION windows.");
+    if (size !== undefined) throw new StatementError(size, "WINDOW_SIZE is not allowed for SESSION windows.");
     return { window: { type: "SESSION" } };
   }
   if (word !== "TUMBLING" && word !== "HOPPING")
-    throw new Refusal(type, "WINDOW_TYPE must be 'TUMBLING', 'HOPPING' or 'SESSION'.");
-  if (size === undefined) throw new Refusal(type, `${word} windows need a WINDOW_SIZE, such as '1 HOUR'.`);
+    throw new StatementError(type, "WINDOW_TYPE must be 'TUMBLING', 'HOPPING' or 'SESSION'.");
+  if (size === undefined) throw new StatementError(type, `${word} windows need a WINDOW_SIZE, such as '1 HOUR'.`);
   return { window: { type: word, sizeMs: millisecondsOfText(textOf(size), size) } };
 }
 
 function textOf({ name, value }: Property): string {
   if (value.type === "text") return value.value;
-  throw new Refusal(value, `${name.name} must be a quoted text, not ${printLiteral(value)}.`);
+  throw new StatementError(value, `${name.name} must be a quoted text, not ${printLiteral(value)}.`);
 }
 
 function wordOf<const Word extends string>(property: Property, ...words: readonly Word[]): Word {
   const text = textOf(property).trim().toUpperCase();
   const word = words.find((each) => each === text);
   if (word !== undefined) return word;
-  throw new Refusal(property.value, `${property.name.name} must be '${words.join("' or '")}'.`);
+  throw new StatementError(property.value, `${property.name.name} must be '${words.join("' or '")}'.`);
 }
 
 function fullNameOf(property: Property): string {
   const name = textOf(property).trim();
   if (name !== "") return name;
-  throw new Refusal(property.value, `${property.name.name} must not be empty.`);
+  throw new StatementError(property.value, `${property.name.name} must not be empty.`);
 }
 
 /** Column names in strings are also case-insensitive unless they are in backticks. */
@@ -148,8 +148,8 @@ function formatNameOf(property: Property): FormatName {
   try {
     return readFormatName(textOf(property));
   } catch (error) {
-    if (error instanceof Refusal || !Error.isError(error)) throw error;
-    throw new Refusal(property.value, error.message);
+    if (error instanceof StatementError || !Error.isError(error)) throw error;
+    throw new StatementError(property.value, error.message);
   }
 }
 
@@ -157,7 +157,7 @@ function booleanOf({ name, value }: Property): boolean {
   if (value.type === "boolean") return value.value;
   const word = value.type === "text" ? value.value.trim().toLowerCase() : "";
   if (word === "true" || word === "false") return word === "true";
-  throw new Refusal(value, `${name.name} must be true or false.`);
+  throw new StatementError(value, `${name.name} must be true or false.`);
 }
 
 function countOf(property: Property): number {
@@ -168,5 +168,5 @@ function wholeNumberOf({ name, value }: Property, least: number): number {
   const digits = value.type === "number" ? value.digits : value.type === "text" ? value.value.trim() : "";
   const number = /^-?\d+$/.test(digits) ? Number(digits) : Number.NaN;
   if (Number.isSafeInteger(number) && number >= least) return number;
-  throw new Refusal(value, `${name.name} must be a whole number of at least ${least}.`);
+  throw new StatementError(value, `${name.name} must be a whole number of at least ${least}.`);
 }

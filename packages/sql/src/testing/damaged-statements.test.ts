@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { SqlError } from "../parser/sql-error.ts";
-import { fuzzedStatement, planText } from "./damaged-statements.ts";
+import { fuzzedStatement, planStatements } from "./damaged-statements.ts";
 import { validStatements } from "./valid-statements.ts";
 
 const seed = Number(process.env.SAMSA_SEED ?? 39);
@@ -15,7 +15,7 @@ const count = Number(process.env.SAMSA_DAMAGED ?? 2_000);
 const responseMsMax = 1_000;
 
 test("the seed statements of the fuzzer are valid", () => {
-  for (const text of validStatements) planText(text);
+  for (const text of validStatements) planStatements(text);
 });
 
 test(`${count} fuzzed statements are either planned or rejected with a position`, (context) => {
@@ -25,7 +25,7 @@ test(`${count} fuzzed statements are either planned or rejected with a position`
     const text = fuzzedStatement(random);
     const before = process.cpuUsage();
     try {
-      planText(text);
+      planStatements(text);
     } catch (error) {
       refused++;
       if (!(error instanceof SqlError)) throw new Error(`Text ${number} fails: ${text}`, { cause: error });
@@ -43,6 +43,6 @@ test("a statement with thousands of columns is planned quickly", () => {
   const names = Array.from({ length: 5_000 }, (_, number) => `c${number}`);
   const stream = `CREATE STREAM wide (${names.join(" INT, ")} INT) WITH (KAFKA_TOPIC='wide', FORMAT='JSON');`;
   const before = process.cpuUsage();
-  planText(`${stream} SELECT ${names.join()} FROM wide EMIT CHANGES; SELECT * FROM wide EMIT CHANGES;`);
+  planStatements(`${stream} SELECT ${names.join()} FROM wide EMIT CHANGES; SELECT * FROM wide EMIT CHANGES;`);
   assert(process.cpuUsage(before).user / 1000 < responseMsMax);
 });

@@ -12,26 +12,26 @@ import type { Statement } from "../parser/statement.ts";
 import { planPull } from "../plan/plan-pull.ts";
 import { planSelect } from "../plan/plan-select.ts";
 import { recordOf } from "../queries/insert-values.ts";
-import { Refusal, withSqlErrors } from "../refusal.ts";
-import { openTestService, runText } from "./open-test-service.ts";
+import { StatementError, withSqlErrors } from "../refusal.ts";
+import { openTestService, runStatements } from "./open-test-service.ts";
 import { sourceStatements, validStatements } from "./valid-statements.ts";
 
 const service = openTestService();
-runText(service, sourceStatements);
+runStatements(service, sourceStatements);
 const { functions } = service.context;
 const properties: ReadonlyMap<string, string> = new Map();
 
 /** The streams and tables that the statements use. */
-export const knownCatalogue: Catalogue = service.catalogue;
+export const fuzzCatalogue: Catalogue = service.catalogue;
 
 /**
  * Parses and plans a text as a service does before execution, and builds the graphs of its queries. Throws an SqlError
  * if the text is invalid.
  */
-export function planText(text: string): void {
+export function planStatements(text: string): void {
   const statements = parseStatements(text);
   withSqlErrors(text, () => {
-    let catalogue = knownCatalogue;
+    let catalogue = fuzzCatalogue;
     for (const [index, statement] of statements.entries()) catalogue = planned(statement, catalogue, index);
   });
 }
@@ -53,7 +53,7 @@ function planned(statement: Statement, catalogue: Catalogue, number: number): Ca
   if (statement.type === "insert values") recordOf(statement, findSource(statement.into, catalogue), context);
   if (statement.type === "set") {
     const fault = settingError(statement.name.value, statement.value.value);
-    if (fault !== undefined) throw new Refusal(statement, fault);
+    if (fault !== undefined) throw new StatementError(statement, fault);
   }
   return catalogue;
 }

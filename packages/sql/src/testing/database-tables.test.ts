@@ -6,7 +6,7 @@ import { queryGraph } from "../graph/query-graph.ts";
 import { rowsOfRecords } from "../queries/pull/record-rows.ts";
 import { columnWarnings } from "../service/schemas/column-warnings.ts";
 import { printSource } from "../sources/print-source.ts";
-import { executeText, openTestService } from "./open-test-service.ts";
+import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
@@ -47,7 +47,7 @@ const createTable = "CREATE TABLE orders WITH (KAFKA_TOPIC = 'orders');";
 test("a table over Debezium's envelope gets the key, the types and the deletions of the database", async (context) => {
   const service = open(context);
   change(service, "r", 1, order(1, "9.00"));
-  await executeText(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
+  await executeStatements(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
   assert.equal(
     definition(service, "ORDERS"),
     "CREATE TABLE ORDERS (ID BIGINT PRIMARY KEY, CITY STRING, PRICE DECIMAL(10, 2), PLACED TIMESTAMP, DAY DATE, NOTE STRING) " +
@@ -61,13 +61,13 @@ test("a table over Debezium's envelope gets the key, the types and the deletions
       '[2,"Oslo",12.30,"2026-01-05T10:15:32.299","2026-02-28","long"]',
     ]);
   assert.deepEqual(service.problems, []);
-  await assert.rejects(executeText(service, "INSERT INTO orders (id) VALUES (5);"), /read-only/);
+  await assert.rejects(executeStatements(service, "INSERT INTO orders (id) VALUES (5);"), /read-only/);
 });
 
 test("a CDC value that does not fit its column is NULL and reported, and the rest of the change is applied", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
-  await executeText(service, createTable);
+  await executeStatements(service, createTable);
   change(service, "u", 1, order(1, "NaN", { city: "Bergen", placed: "infinity" }));
   change(service, "u", 7, order(7, "1.00", { note: defaultPlaceholder }));
   write(service, { id: 8 }, { id: 8 });
@@ -89,7 +89,7 @@ test("a CDC value that does not fit its column is NULL and reported, and the res
 test("SUM over a CDC table has 38 digits, a plain key and its own samsa.types header", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "1.00"));
-  await executeText(
+  await executeStatements(
     service,
     `${createTable} CREATE TABLE totals AS SELECT city, SUM(price) AS total FROM orders GROUP BY city;`,
   );
@@ -108,7 +108,7 @@ test("SUM over a CDC table has 38 digits, a plain key and its own samsa.types he
       },
     ],
   );
-  await executeText(service, "CREATE TABLE again WITH (KAFKA_TOPIC = 'TOTALS');");
+  await executeStatements(service, "CREATE TABLE again WITH (KAFKA_TOPIC = 'TOTALS');");
   assert.match(
     definition(service, "AGAIN"),
     /\(CITY STRING PRIMARY KEY, TOTAL DECIMAL\(38, 2\)\).*KEY_FORMAT = 'KAFKA'/,
@@ -117,14 +117,14 @@ test("SUM over a CDC table has 38 digits, a plain key and its own samsa.types he
 
 test("stored queries and those with samsa.types.header=false write no types header, and HEADERS omits it", async (context) => {
   const service = open(context);
-  await executeText(
+  await executeStatements(
     service,
     `CREATE STREAM s (op VARCHAR, h ARRAY<STRUCT<key STRING, value BYTES>> HEADERS) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON');`,
   );
   service.version = 2;
-  await executeText(service, "CREATE STREAM stored AS SELECT * FROM s;");
+  await executeStatements(service, "CREATE STREAM stored AS SELECT * FROM s;");
   service.version = 3;
-  await executeText(service, "SET 'samsa.types.header' = 'false'; CREATE STREAM off AS SELECT * FROM s;");
+  await executeStatements(service, "SET 'samsa.types.header' = 'false'; CREATE STREAM off AS SELECT * FROM s;");
   change(service, "c", 1, order(1, "1.00"));
   for (const topic of ["STORED", "OFF"])
     assert.deepEqual(
@@ -137,20 +137,20 @@ test("a stream over Debezium's envelope has a row with __op for each change", as
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
   change(service, "d", 1, null);
-  await executeText(
+  await executeStatements(
     service,
     "CREATE STREAM changes WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON', TIMESTAMP = 'placed');",
   );
   assert.deepEqual(await rowTexts(service, "SELECT __op, id, price FROM changes;"), ['["c",1,9.00]', '["d",1,null]']);
   write(service, { id: 2 }, { after: order(2, "1.00", { added: true }), source: {}, op: "c" });
-  await executeText(service, "CREATE OR REPLACE STREAM changes WITH (KAFKA_TOPIC = 'orders');");
+  await executeStatements(service, "CREATE OR REPLACE STREAM changes WITH (KAFKA_TOPIC = 'orders');");
   assert.deepEqual(await rowTexts(service, "SELECT added FROM changes WHERE id = 2;"), ["[true]"]);
 });
 
 test("a truncate record deletes the rows of a table", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
-  await executeText(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
+  await executeStatements(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
   change(service, "c", 2, order(2, "9.00"));
   write(service, null, { source: {}, op: "t" });
   change(service, "c", 3, order(3, "9.00"));
@@ -162,7 +162,7 @@ test("a truncate record keeps and reports the rows that other partitions got in 
   const service = open(context);
   for (const id of [1, 2, 3]) change(service, "c", id, order(id, "9.00"));
   write(service, null, { source: {}, op: "t" });
-  await executeText(service, createTable);
+  await executeStatements(service, createTable);
   const source = service.catalogue.sources.get("ORDERS");
   const records = service.records("orders").map(({ key, value, headers = [] }, offset) => ({
     key: key as Buffer,
@@ -190,7 +190,7 @@ test("a renamed column and a new column of the primary key are reported, and a d
       { ...types, key: `struct<${keyType}>`, value: `struct<${value}>` },
     );
   send({ id: 1 }, { id: 1, name: "a" }, "id int64", "id int64,name string");
-  await executeText(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
+  await executeStatements(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
   send({ id: 1 }, { id: 1 }, "id int64", "id int64");
   send({ id: 1 }, { id: 1, title: "a" }, "id int64", "id int64,title string");
   send({ id: 1, shop: 2 }, { id: 1, shop: 2, name: "b" }, "id int64,shop int64", "id int64,shop int64,name string");
@@ -206,13 +206,13 @@ test("a renamed column and a new column of the primary key are reported, and a d
 test("a join with a CDC table repartitions it, because the connector serializes keys differently", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
-  await executeText(
+  await executeStatements(
     service,
     `${createTable} CREATE STREAM clicks (id BIGINT KEY, page VARCHAR) WITH (KAFKA_TOPIC = 'clicks', VALUE_FORMAT = 'JSON');
     CREATE STREAM joined AS SELECT c.id, page, price FROM clicks c JOIN orders o ON c.id = o.id;`,
   );
   change(service, "u", 1, order(1, "12.30"));
-  await executeText(service, "INSERT INTO clicks (ROWTIME, id, page) VALUES (5, 1, 'home');");
+  await executeStatements(service, "INSERT INTO clicks (ROWTIME, id, page) VALUES (5, 1, 'home');");
   assert.deepEqual(await rowTexts(service, "SELECT * FROM joined;"), ['[1,"home",12.30]']);
   const [query] = service.catalogue.queries.values();
   const target = service.catalogue.sources.get("JOINED");
@@ -230,7 +230,7 @@ test("the samsa.types header sets units and encodings, also of declared columns,
   };
   for (const micros of [1001, 1002])
     write(service, { at: micros }, { at: micros, seen: 2_000_500, price: "BM4=" }, header);
-  await executeText(
+  await executeStatements(
     service,
     `${createTable} CREATE STREAM listed (seen TIMESTAMP, at BIGINT, price DECIMAL(4, 2)) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON');`,
   );
@@ -266,11 +266,11 @@ test("column types are inferred from Debezium's JSON with schema and payload, an
   });
   const payload = { before: null, after: { id: 1, price: "BM4=" }, source: {}, op: "c" };
   write(service, { schema: struct(undefined, id), payload: { id: 1 } }, { schema, payload }, null);
-  await executeText(service, createTable);
+  await executeStatements(service, createTable);
   assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), ["[1,12.30]"]);
   const source = { columns: "bigint|numeric(10,2)|date" };
   write(service, { id: 2 }, { before: null, after: { id: 2, price: "1.50", day: null }, source, op: "c" }, null);
-  await executeText(service, "CREATE TABLE older WITH (KAFKA_TOPIC = 'orders');");
+  await executeStatements(service, "CREATE TABLE older WITH (KAFKA_TOPIC = 'orders');");
   assert.match(definition(service, "OLDER"), /\(ID BIGINT PRIMARY KEY, PRICE DECIMAL\(10, 2\), DAY DATE\)/);
 });
 
@@ -293,7 +293,10 @@ test("a Debezium envelope in Avro is unwrapped by default, but not with VALUE_FO
       timestamp: 1,
     });
   }
-  await executeText(service, `${createTable} CREATE STREAM kept WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'AVRO');`);
+  await executeStatements(
+    service,
+    `${createTable} CREATE STREAM kept WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'AVRO');`,
+  );
   assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), ['[1,12.30,"long"]']);
   assert.deepEqual(await rowTexts(service, "SELECT op, after->price FROM kept;"), ['["u",9.00]', '["u",12.30]']);
 });
@@ -301,14 +304,14 @@ test("a Debezium envelope in Avro is unwrapped by default, but not with VALUE_FO
 test("schemaless JSON is inferred with JSON's types only, and inference from an empty topic is rejected", async (context) => {
   const service = open(context);
   await assert.rejects(
-    executeText(service, createTable),
+    executeStatements(service, createTable),
     /ORDERS needs columns and a VALUE_FORMAT, because the topic orders has no record/,
   );
   const send = (value: string) =>
     service.write("orders", { key: Buffer.from("7"), value: Buffer.from(value), timestamp: 1 });
   send('{"n":1,"ratio":0.5,"at":"2026-01-05","more":null,"a":1,"A":2}');
   send('{"n":2,"ratio":1,"at":"2026-01-05","more":{"a":1.10},"a":1,"A":2}');
-  await executeText(service, "CREATE STREAM s WITH (KAFKA_TOPIC = 'orders');");
+  await executeStatements(service, "CREATE STREAM s WITH (KAFKA_TOPIC = 'orders');");
   assert.match(
     definition(service, "S"),
     /\(ROWKEY STRING KEY, N BIGINT, RATIO DOUBLE, AT STRING, MORE STRING, `a` BIGINT, A BIGINT\)/,
@@ -324,7 +327,7 @@ test("schemaless JSON is inferred with JSON's types only, and inference from an 
 test("windows, sessions and joins report a row that arrives after their GRACE PERIOD", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
-  await executeText(
+  await executeStatements(
     service,
     `CREATE STREAM changes WITH (KAFKA_TOPIC = 'orders');
     CREATE STREAM pays (id BIGINT KEY, n INT) WITH (KAFKA_TOPIC = 'pays', FORMAT = 'JSON', PARTITIONS = 1);
@@ -335,7 +338,7 @@ test("windows, sessions and joins report a row that arrives after their GRACE PE
     INSERT INTO pays (ROWTIME, id, n) VALUES (8500, 1, 1);`,
   );
   assert.equal(service.problems.length, 0);
-  await executeText(service, "INSERT INTO pays (ROWTIME, id, n) VALUES (1, 1, 1);");
+  await executeStatements(service, "INSERT INTO pays (ROWTIME, id, n) VALUES (1, 1, 1);");
   change(service, "c", 1, order(1, "9.00"));
   assert.deepEqual(
     service.problems.map(({ reason }) => reason),

@@ -17,7 +17,7 @@ import { typeOfSql } from "../formats/typed/sql-types.ts";
 import { columnsOf } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import { queryFinalRows } from "./finished-rows.ts";
-import { executeText, openTestService } from "./open-test-service.ts";
+import { executeStatements, openTestService } from "./open-test-service.ts";
 import { serializerOf } from "./schema-records.ts";
 import type { TestService, TestTopicRecord } from "./test-service.ts";
 
@@ -72,7 +72,7 @@ async function send(format: string, { name, type, values }: Extremes): Promise<s
   });
   if (sent[0] === undefined) return [];
   service.write("in", sent[0].record);
-  await executeText(service, "CREATE STREAM s WITH (KAFKA_TOPIC = 'in');");
+  await executeStatements(service, "CREATE STREAM s WITH (KAFKA_TOPIC = 'in');");
   const source = service.catalogue.sources.get("S");
   const column = source && columnsOf(source, "value")[0]?.type;
   assert(source?.valueFormat.name === format && column !== undefined);
@@ -81,7 +81,7 @@ async function send(format: string, { name, type, values }: Extremes): Promise<s
   for (const output of format === "JSON" ? outputs : [format]) {
     const nullable = output.startsWith("PROTO") ? ", VALUE_PROTOBUF_NULLABLE_REPRESENTATION = 'OPTIONAL'" : "";
     const create = `CREATE STREAM out_${output} WITH (VALUE_FORMAT = '${output}'${nullable}) AS SELECT v, 1 AS one FROM s;`;
-    await executeText(service, create).then(
+    await executeStatements(service, create).then(
       () => streams.push(`out_${output}`),
       (error: Error) => assert.match(error.message, /does not support|has no \w+ within/, `${name} ${output}`),
     );

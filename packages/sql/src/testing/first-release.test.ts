@@ -1,7 +1,7 @@
 /** Queries of the first release keep working with their state and topics, including its bugs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openTestService, runText } from "./open-test-service.ts";
+import { openTestService, runStatements } from "./open-test-service.ts";
 import type { TestService } from "./test-service.ts";
 
 const create = `
@@ -19,10 +19,10 @@ function written(service: TestService, topic: string): string[] {
 test("a query stored by the first release keeps the original key bytes, also after CREATE OR REPLACE", async () => {
   const service = openTestService();
   service.version = 1;
-  runText(service, create);
+  runStatements(service, create);
   write(service, '"caf\\u00e9"', 1);
   service.version = 3;
-  runText(
+  runStatements(
     service,
     "CREATE OR REPLACE TABLE turnover AS SELECT city, SUM(cents) AS cents FROM orders WHERE cents > 0 GROUP BY city;",
   );
@@ -33,7 +33,7 @@ test("a query stored by the first release keeps the original key bytes, also aft
 
 test("a new query treats different serializations of a key as the same key", async () => {
   const service = openTestService();
-  runText(service, create);
+  runStatements(service, create);
   write(service, '"caf\\u00e9"', 1);
   write(service, '"café"', 2);
   assert.deepEqual(written(service, "TURNOVER"), ['"café" {"CENTS":1}', '"café" {"CENTS":3}']);

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rowJson } from "../values/json-text.ts";
 import { queryFinalRows } from "./finished-rows.ts";
-import { openTestService, runText } from "./open-test-service.ts";
+import { openTestService, runStatements } from "./open-test-service.ts";
 import type { TestService } from "./test-service.ts";
 
 /** The records that the statements have written to the topic, each as `key value`. */
 async function written(text: string, topic: string, rows: readonly (readonly [topic: string, value: string])[] = []) {
   const service = openTestService();
-  runText(service, text);
+  runStatements(service, text);
   for (const [source, value] of rows) write(service, source, value);
   const records = service.records(topic).map(({ key, value }) => `${shown(key)} ${shown(value)}`);
   await service.close();
@@ -55,11 +55,11 @@ test("a stream without a key column can have a KEY_FORMAT, which derived streams
 
 test("aggregates without GROUP BY cover all rows, also of an empty source", async () => {
   const service = openTestService();
-  runText(service, "CREATE STREAM s (v INT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');");
+  runStatements(service, "CREATE STREAM s (v INT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');");
   assert.deepEqual(await found(service, "SELECT COUNT(*), SUM(v) FROM s;"), ["[0,0]"]);
   for (const v of [2, 3]) write(service, "s", `{"v":${v}}`);
   assert.deepEqual(await found(service, "SELECT COUNT(*), SUM(v) FROM s HAVING COUNT(*) > 1;"), ["[2,5]"]);
-  assert.throws(() => runText(service, "CREATE TABLE t AS SELECT COUNT(*) FROM s;"), /COUNT needs GROUP BY/);
+  assert.throws(() => runStatements(service, "CREATE TABLE t AS SELECT COUNT(*) FROM s;"), /COUNT needs GROUP BY/);
   await service.close();
 });
 
@@ -105,8 +105,8 @@ test("SELECT * over a join of windowed sources has the window columns of both si
   const windowed = (name: string) =>
     `CREATE STREAM ${name} (k VARCHAR KEY, v INT) WITH (KAFKA_TOPIC = '${name}', VALUE_FORMAT = 'JSON', WINDOW_TYPE = 'SESSION');`;
   const service = openTestService();
-  runText(service, `${windowed("s1")} ${windowed("s2")}`);
-  runText(service, "CREATE STREAM j AS SELECT * FROM s1 JOIN s2 WITHIN 1 HOUR ON s1.k = s2.k;");
+  runStatements(service, `${windowed("s1")} ${windowed("s2")}`);
+  runStatements(service, "CREATE STREAM j AS SELECT * FROM s1 JOIN s2 WITHIN 1 HOUR ON s1.k = s2.k;");
   const names = service.catalogue.sources.get("J")?.columns.map(({ name }) => name);
   const ofSide = (side: string) => ["K", "WINDOWSTART", "WINDOWEND", "V"].map((name) => `${side}_${name}`);
   assert.deepEqual(names, [...ofSide("S1"), ...ofSide("S2")]);
@@ -115,7 +115,7 @@ test("SELECT * over a join of windowed sources has the window columns of both si
 
 test("a row with an invalid timestamp is skipped", async () => {
   const service = openTestService();
-  runText(
+  runStatements(
     service,
     `CREATE STREAM s (id INT, t VARCHAR)
       WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON', TIMESTAMP = 't', TIMESTAMP_FORMAT = 'yyyy-MM-dd HH:mm');`,
@@ -139,7 +139,7 @@ test("an input value is never rounded to fit a DECIMAL column", async () => {
 
 test("a DECIMAL sum that exceeds its type is NULL and reported, and loses no row", async () => {
   const service = openTestService();
-  runText(
+  runStatements(
     service,
     `CREATE STREAM s (k VARCHAR KEY, v DECIMAL(4, 2)) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
     CREATE TABLE t AS SELECT k, SUM(v) AS total FROM s GROUP BY k;
@@ -148,7 +148,7 @@ test("a DECIMAL sum that exceeds its type is NULL and reported, and loses no row
   assert.deepEqual(await found(service, "SELECT total FROM t;"), ["[null]"]);
   assert.match(service.problems[0]?.reason ?? "", /112\.37 does not fit DECIMAL\(4, 2\)/);
   assert.deepEqual(await found(service, "SELECT SUM(v) FROM s;"), ["[112.37]"]);
-  runText(service, "INSERT INTO s VALUES ('a', -50.00);");
+  runStatements(service, "INSERT INTO s VALUES ('a', -50.00);");
   assert.deepEqual(await found(service, "SELECT total FROM t;"), ["[62.37]"]);
   await service.close();
 });
@@ -170,7 +170,7 @@ test("the result of PARTITION BY NULL has the key format NONE, except in stored 
   ] as const) {
     const service = openTestService();
     service.version = version;
-    runText(
+    runStatements(
       service,
       `CREATE STREAM s (k INT KEY, v INT) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON');
       CREATE STREAM t AS SELECT k, v FROM s PARTITION BY NULL;`,

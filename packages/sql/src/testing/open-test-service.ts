@@ -12,10 +12,10 @@ export function openTestService(functions: readonly SqlFunction[] = []): TestSer
 }
 
 /** Also for statements that need inference or the registry. */
-export async function executeText(service: TestService, text: string): Promise<void> {
+export async function executeStatements(service: TestService, text: string): Promise<void> {
   for (const statement of parseStatements(text)) await service.execute(statement);
 }
 
-export function runText(service: TestService, text: string): void {
+export function runStatements(service: TestService, text: string): void {
   for (const statement of parseStatements(text)) service.run(statement);
 }

@@ -13,7 +13,7 @@ import { rowJson } from "../values/json-text.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { valueText } from "../values/value-text.ts";
 import { queryFinalRows } from "./finished-rows.ts";
-import { openTestService, runText } from "./open-test-service.ts";
+import { openTestService, runStatements } from "./open-test-service.ts";
 import { AlternativeSerializations } from "./other-spellings.ts";
 import type { TestService } from "./test-service.ts";
 
@@ -140,7 +140,7 @@ test("queries give the same results however other producers serialize the input 
     const text = statementsOf(drawn);
     const spellings = new AlternativeSerializations(random);
     const [ours, others] = [openTestService(), openTestService()];
-    for (const service of [ours, others]) runText(service, text);
+    for (const service of [ours, others]) runStatements(service, text);
     const hasLiterals = ![...drawn.keys, ...drawn.values].some((type) => /^(?:STRUCT|ARRAY)/.test(type));
     const context = `seed ${seed}: ${text}`;
     for (let number = 0; number < rowCount; number++) {
@@ -158,7 +158,7 @@ test("queries give the same results however other producers serialize the input 
       };
       write(ours);
       if (!isDeletion && hasLiterals && random.integer(4) === 0)
-        runText(others, insertOf(name, drawn, row, number, others));
+        runStatements(others, insertOf(name, drawn, row, number, others));
       else write(others, spellings);
     }
     // Only the other producers add fields, and omit those that are null, which looks like a rename.

@@ -3,19 +3,19 @@ import type { Engine, Inserter, QueryResult, Session } from "../service/engine.t
 import { inserterOf } from "../service/inserter.ts";
 import type { ServiceState } from "../service/service-state.ts";
 import { withVariables } from "../service/variables.ts";
-import { knownCatalogue, planText } from "./damaged-statements.ts";
+import { fuzzCatalogue, planStatements } from "./damaged-statements.ts";
 
 export class PlanningEngine implements Engine {
   readonly serviceId = "default_";
   readonly clusterId = "none";
 
   async execute(text: string, { variables }: Session): Promise<readonly never[]> {
-    planText(withVariables(text, variables));
+    planStatements(withVariables(text, variables));
     return [];
   }
 
   async query(text: string, { variables }: Session): Promise<QueryResult> {
-    planText(withVariables(text, variables));
+    planStatements(withVariables(text, variables));
     return { type: "rows", queryId: "query", kind: "pull", columns: [], isTable: false, rows: noRows() };
   }
 
@@ -24,7 +24,7 @@ export class PlanningEngine implements Engine {
   }
 
   async inserter(target: string): Promise<Inserter> {
-    const state = { catalogue: knownCatalogue } as ServiceState;
+    const state = { catalogue: fuzzCatalogue } as ServiceState;
     return inserterOf(target, { log: () => {}, state, producer: { send: async () => {} } });
   }
 

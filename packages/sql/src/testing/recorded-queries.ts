@@ -3,7 +3,7 @@
  * results of Kafka Streams; here they are SQL. Keys and values are integers, and both sides write the same bytes.
  */
 import type { Random } from "@samsa/env";
-import { openTestService, runText } from "./open-test-service.ts";
+import { openTestService, runStatements } from "./open-test-service.ts";
 
 export interface RecordedQuery {
   readonly query: WindowQuery | JoinQuery | { readonly groupTable: true };
@@ -38,7 +38,7 @@ export async function runRecordedQuery({
   input,
 }: Omit<RecordedQuery, "output">): Promise<RecordedQuery["output"]> {
   const service = openTestService();
-  runText(service, statementsOf(query));
+  runStatements(service, statementsOf(query));
   for (const [topic, key, value, timestamp] of input)
     service.write(topic, { key: longBytes(key), value: value === null ? null : longBytes(value), timestamp });
   const rows = service.records("out").map(({ key, value, timestamp }) => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { inserterOf } from "../service/inserter.ts";
 import type { StatementState } from "../users/visible-state.ts";
-import { executeText, openTestService } from "./open-test-service.ts";
+import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
@@ -24,7 +24,7 @@ const createStream = `CREATE STREAM s (n INT, price DECIMAL(4, 2), at TIMESTAMP,
 
 test("INSERT reports the digits and fields that it loses, and refuses invalid Base64", async (context) => {
   const service = open(context);
-  await executeText(service, createStream);
+  await executeStatements(service, createStream);
   const cases: [column: string, value: string, reasons: RegExp][] = [
     ["price", "'1.005'", /PRICE is DECIMAL\(4, 2\), so '1\.005' is rounded/],
     ["price", "'1.010'", /^$/],
@@ -37,16 +37,16 @@ test("INSERT reports the digits and fields that it loses, and refuses invalid Ba
     ["raw", "'AQID\n    BAUG '", /^$/],
   ];
   for (const [column, value, reasons] of cases) {
-    await executeText(service, `INSERT INTO s (${column}) VALUES (${value});`);
+    await executeStatements(service, `INSERT INTO s (${column}) VALUES (${value});`);
     assert.match(takeReasons(service), reasons, value);
   }
   for (const text of ["hello world!", "a"])
-    await assert.rejects(executeText(service, `INSERT INTO s (raw) VALUES ('${text}');`), /not valid Base64/);
+    await assert.rejects(executeStatements(service, `INSERT INTO s (raw) VALUES ('${text}');`), /not valid Base64/);
 });
 
 test("inserted objects report the fractions, digits and fields that they lose", async (context) => {
   const service = open(context);
-  await executeText(service, createStream);
+  await executeStatements(service, createStream);
   const inserter = inserterOf("s", {
     state: { catalogue: service.catalogue } as StatementState,
     producer: { send: async () => {} },
@@ -73,7 +73,7 @@ const keySchemas = {
 for (const [format, [column, schemaType, schema]] of Object.entries(keySchemas))
   test(`a table reports a field of its ${format} keys that the PRIMARY KEY lacks`, async (context) => {
     const service = open(context);
-    await executeText(
+    await executeStatements(
       service,
       `CREATE TABLE t (${column}, n INT) WITH (KAFKA_TOPIC = 't', KEY_FORMAT = '${format}', VALUE_FORMAT = 'JSON', PARTITIONS = 1);
       CREATE TABLE copy AS SELECT * FROM t;`,
@@ -98,7 +98,7 @@ test("a running query reports a renamed field, but not an added or a removed one
     return takeReasons(service);
   };
   await serializer("int32 n = 1; string city = 2;");
-  await executeText(
+  await executeStatements(
     service,
     "CREATE STREAM s WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'PROTOBUF'); CREATE STREAM copy AS SELECT * FROM s;",
   );
@@ -109,7 +109,7 @@ test("a running query reports a renamed field, but not an added or a removed one
 
 test("a JSON field fills only its own column if another column differs from it in case", async (context) => {
   const service = open(context);
-  await executeText(
+  await executeStatements(
     service,
     "CREATE STREAM s (`id` INT, `ID` INT) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', PARTITIONS = 1);",
   );
@@ -123,9 +123,9 @@ test("INSERT INTO … SELECT reports the fields that a STRUCT of its target lack
   const create = (name: string, type: string): string =>
     `CREATE STREAM ${name} (k ${type} KEY, v ${type}) WITH (KAFKA_TOPIC = '${name}', FORMAT = 'JSON', PARTITIONS = 1);`;
   const sources = `${create("wide", "STRUCT<a INT, b INT>")} ${create("narrow", "STRUCT<a INT>")}`;
-  await executeText(service, `${sources} INSERT INTO narrow SELECT * FROM wide;`);
-  await executeText(service, "INSERT INTO wide VALUES (STRUCT(a := 1), STRUCT(a := 1));");
+  await executeStatements(service, `${sources} INSERT INTO narrow SELECT * FROM wide;`);
+  await executeStatements(service, "INSERT INTO wide VALUES (STRUCT(a := 1), STRUCT(a := 1));");
   assert.equal(takeReasons(service), "");
-  await executeText(service, "INSERT INTO wide VALUES (STRUCT(a := 1, b := 2), STRUCT(a := 1, b := 2));");
+  await executeStatements(service, "INSERT INTO wide VALUES (STRUCT(a := 1, b := 2), STRUCT(a := 1, b := 2));");
   assert.match(takeReasons(service), /^V has no field B.*\nK has no field B/);
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { aggregate, scalar, tableFunction } from "../functions/sql-function.ts";
-import { executeText, openTestService } from "./open-test-service.ts";
+import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
@@ -18,8 +18,8 @@ async function open(context: TestContext, source: string, properties = "", query
   const service = openTestService(functions);
   context.after(() => service.close());
   const formats = properties.includes("FORMAT") ? properties : `VALUE_FORMAT = 'JSON'${properties}`;
-  await executeText(service, `CREATE ${source} WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, ${formats});`);
-  if (query !== undefined) await executeText(service, query);
+  await executeStatements(service, `CREATE ${source} WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, ${formats});`);
+  if (query !== undefined) await executeStatements(service, query);
   return service;
 }
 
@@ -114,7 +114,7 @@ test("persistent queries and INSERT report an overflow and a function that fails
   const service = await open(context, "STREAM t (i INT, s VARCHAR)", "", query);
   assert.equal(reasonsAfter(service, { i: 1 }), "");
   assert.match(reasonsAfter(service, { i: 2 ** 30, s: "x" }), /^PARSE_DATE failed.*\n2147483648 does not fit INT/);
-  await executeText(service, "INSERT INTO t VALUES (2147483647 + 1, ENCODE('x', 'hex', 'utf8'));");
+  await executeStatements(service, "INSERT INTO t VALUES (2147483647 + 1, ENCODE('x', 'hex', 'utf8'));");
   assert.match(takeReasons(service), /^I: 2147483648 does not fit INT.*\nS: ENCODE failed/m);
 });
 
@@ -167,7 +167,7 @@ for (const format of ["KAFKA", "DELIMITED"])
     const service = await open(context, "STREAM t (s VARCHAR)", "", query);
     assert.match(reasonsAfter(service, {}), /record without a value/);
     assert.match(reasonsAfter(service, { s: "\ud83d" }), /half of a surrogate pair/);
-    await executeText(service, "INSERT INTO copy VALUES (NULL);");
+    await executeStatements(service, "INSERT INTO copy VALUES (NULL);");
     assert.match(takeReasons(service), /record without a value/);
   });
 
@@ -232,7 +232,7 @@ test("a column reads the JSON field with its exact name, also after one in anoth
 test("JSON numbers with more digits than a DOUBLE are inferred as VARCHAR", async (context) => {
   const service = await open(context, "STREAM t (n INT)");
   reasonsAfter(service, '{"long":1234567890.1234567891,"short":-0.00030000000000000004,"large":1.5e300}');
-  await executeText(service, "CREATE STREAM inferred WITH (KAFKA_TOPIC = 't');");
+  await executeStatements(service, "CREATE STREAM inferred WITH (KAFKA_TOPIC = 't');");
   const rows = await rowTexts(service, "SELECT * FROM inferred;");
   assert.deepEqual(rows, ['["1234567890.1234567891",-3.0000000000000003E-4,1.5E300]']);
 });

@@ -13,7 +13,7 @@ import type { Statement } from "../parser/statement.ts";
 import type { AssertSource, AssertValues } from "../parser/statements/assert-content.ts";
 import { windowColumns } from "../plan/read-source.ts";
 import { evaluateForColumn, timeColumn } from "../queries/insert-values.ts";
-import { Refusal, withSqlErrors } from "../refusal.ts";
+import { StatementError, withSqlErrors } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
 import { isSameValue } from "../values/comparing.ts";
@@ -48,7 +48,7 @@ export async function runTest(
     else if (statement.type === "assert source") assertSource(statement, service, functions);
     else if (statement.type !== "run script") await service.execute(statement);
     else if (depth < scriptDepthMax) await runAll(readScript(statement.path.value), depth + 1);
-    else throw new Refusal(statement, `Scripts are nested more than ${scriptDepthMax} deep.`);
+    else throw new StatementError(statement, `Scripts are nested more than ${scriptDepthMax} deep.`);
   };
   const runAll = async (script: string, depth: number): Promise<void> => {
     for (const statement of parseStatements(script))
@@ -84,14 +84,14 @@ function assertValues(
   const position = read.get(source.topic) ?? 0;
   const record = service.records(source.topic)[position];
   if (record === undefined)
-    throw new Refusal(statement, `${source.name} has only ${position} records, but another one was expected.`);
+    throw new StatementError(statement, `${source.name} has only ${position} records, but another one was expected.`);
   read.set(source.topic, position + 1);
   const { isDeletion, values } = statement;
   const columns = columnsOfAssertion(statement, source);
   if (columns.length !== values.length)
-    throw new Refusal(statement, `There are ${columns.length} columns, but ${values.length} values.`);
+    throw new StatementError(statement, `There are ${columns.length} columns, but ${values.length} values.`);
   if ((record.value === null) !== isDeletion)
-    throw new Refusal(
+    throw new StatementError(
       statement,
       `Record ${position + 1} of ${source.name} ${isDeletion ? "is no deletion" : "has no value"}.`,
     );
@@ -104,7 +104,7 @@ function assertValues(
     const actual = row.get(column.name) ?? null;
     if (isSameValue(expected, actual)) continue;
     const shown = actual === null ? "NULL" : valueText(actual, column.type);
-    throw new Refusal(
+    throw new StatementError(
       expression,
       `${column.name} of record ${position + 1} of ${source.name} is ${shown}, not ${printExpression(expression)}.`,
     );
@@ -121,7 +121,7 @@ function columnsOfAssertion({ columns, isDeletion }: AssertValues, source: Sourc
   if (columns.length === 0) return isDeletion ? columnsOf(source, "key") : [...source.columns];
   return columns.map((name) => {
     const column = [...source.columns, ...furtherColumns].find((each) => each.name === name.name);
-    if (column === undefined) throw new Refusal(name, `${source.name} has no column ${name.name}.`);
+    if (column === undefined) throw new StatementError(name, `${source.name} has no column ${name.name}.`);
     return column;
   });
 }
@@ -143,7 +143,7 @@ function valuesOf({ key, value, timestamp, headers = [] }: TestTopicRecord, sour
 function assertSource(statement: AssertSource, service: TestService, functions: FunctionRegistry): void {
   const { kind, name, columns, properties } = statement;
   const source = findSource(name, service.catalogue);
-  if (source.kind !== kind) throw new Refusal(statement, `${source.name} is a ${source.kind.toLowerCase()}.`);
+  if (source.kind !== kind) throw new StatementError(statement, `${source.name} is a ${source.kind.toLowerCase()}.`);
   const { resolveType } = planContext(service.catalogue, functions);
   const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";
   const inOrder = [...columns.filter(isKey), ...columns.filter((column) => !isKey(column))];
@@ -154,26 +154,29 @@ function assertSource(statement: AssertSource, service: TestService, functions: 
     return `${column} ${typeText(type)}${role === "value" ? "" : " KEY"}`;
   });
   if (columns.length > 0 && expected.join(", ") !== actual.join(", "))
-    throw new Refusal(statement, `${source.name} has the columns ${actual.join(", ")}, not ${expected.join(", ")}.`);
+    throw new StatementError(
+      statement,
+      `${source.name} has the columns ${actual.join(", ")}, not ${expected.join(", ")}.`,
+    );
   const given = readSourceProperties(properties);
   const { topic = source.topic, keyFormat = source.keyFormat.name, valueFormat = source.valueFormat.name } = given;
   const { timestampColumn, timestampFormat, isWrapped } = given;
   const isWrappedHere =
     source.valueFormat.isWrapped ?? (source.valueFormat.name === "JSON" || hasSchema(source.valueFormat.name));
   if (isWrapped !== undefined && isWrapped !== isWrappedHere)
-    throw new Refusal(statement, `WRAP_SINGLE_VALUE of ${source.name} is ${isWrappedHere}.`);
+    throw new StatementError(statement, `WRAP_SINGLE_VALUE of ${source.name} is ${isWrappedHere}.`);
   if (topic !== source.topic)
-    throw new Refusal(statement, `The topic of ${source.name} is ${source.topic}, not ${topic}.`);
+    throw new StatementError(statement, `The topic of ${source.name} is ${source.topic}, not ${topic}.`);
   if (timestampColumn !== undefined || timestampFormat !== undefined) {
     const { column, format } = source.timestamp ?? {};
     if (column !== timestampColumn || format !== timestampFormat)
-      throw new Refusal(
+      throw new StatementError(
         statement,
         `The timestamps of ${source.name} come from ${column ?? "its records"}, or have another format.`,
       );
   }
   if (keyFormat !== source.keyFormat.name || valueFormat !== source.valueFormat.name)
-    throw new Refusal(
+    throw new StatementError(
       statement,
       `${source.name} has the formats ${source.keyFormat.name} and ${source.valueFormat.name}, not ${keyFormat} and ${valueFormat}.`,
     );

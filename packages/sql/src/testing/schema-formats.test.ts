@@ -4,7 +4,7 @@ import { type TestContext, test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { printSource } from "../sources/print-source.ts";
-import { executeText, openTestService } from "./open-test-service.ts";
+import { executeStatements, openTestService } from "./open-test-service.ts";
 import { runTest } from "./run-test.ts";
 import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
@@ -28,7 +28,7 @@ async function produce(
 
 /** The rows of a new stream over the topic `t`. */
 async function read(service: TestService, columns: string, format: string, more = ""): Promise<string[]> {
-  await executeText(
+  await executeStatements(
     service,
     `DROP STREAM IF EXISTS s; CREATE STREAM s ${columns} WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = '${format}'${more});`,
   );
@@ -91,10 +91,10 @@ test("JSON_SR resolves $ref, reads an open object as a string, and rejects a row
     { id: 1, to: { city: "Oslo" }, data: { a: 1 } },
   );
   await read(service, "", "JSON_SR");
-  await executeText(service, "INSERT INTO s (id) VALUES (2);");
+  await executeStatements(service, "INSERT INTO s (id) VALUES (2);");
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ['[1,{"CITY":"Oslo"},"{\\"a\\":1}"]', "[2,null,null]"]);
   for (const id of ["NULL", "0"])
-    await assert.rejects(executeText(service, `INSERT INTO s (id) VALUES (${id});`), /id/);
+    await assert.rejects(executeStatements(service, `INSERT INTO s (id) VALUES (${id});`), /id/);
 });
 
 test("INSERT without a column writes the default of its Avro field", async (context) => {
@@ -108,7 +108,7 @@ test("INSERT without a column writes the default of its Avro field", async (cont
     ],
   });
   await read(service, "", "AVRO");
-  await executeText(service, "INSERT INTO s (id) VALUES (1);");
+  await executeStatements(service, "INSERT INTO s (id) VALUES (1);");
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,7]"]);
 });
 
@@ -118,13 +118,13 @@ test("adding a column leaves the producer's subject unchanged, but evolves a sub
   await read(service, "", "AVRO");
   await produce(service, "AVRO", avroRecord({ id: "int", city: ["null", "string"] }), { id: 2, city: "x" });
   const schema = await schemaOf(service, "t-value");
-  await executeText(
+  await executeStatements(
     service,
     "CREATE OR REPLACE STREAM s WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'AVRO'); ALTER STREAM s ADD COLUMN more INT;",
   );
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,null,null]", '[2,"x",null]']);
   assert.equal(await schemaOf(service, "t-value"), schema);
-  await executeText(
+  await executeStatements(
     service,
     `CREATE STREAM own (a STRUCT<b STRUCT<x INT>>, a_b STRUCT<y INT>) WITH (KAFKA_TOPIC = 'own', VALUE_FORMAT = 'AVRO');
     ALTER STREAM own ADD COLUMN n INT; INSERT INTO own (a_b, n) VALUES (STRUCT(y := 1), 2);`,
@@ -138,7 +138,7 @@ test("a query continues with the schema that ksqlDB has registered for its resul
     "message ConnectDefault1 { int32 N = 1; repeated ConnectDefault2Entry M = 2; message ConnectDefault2Entry { string key = 1; int32 value = 2; } }",
   );
   await serializerOf(service, "OUT-value", "PROTOBUF", schema);
-  await executeText(
+  await executeStatements(
     service,
     `CREATE STREAM s (n INT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
     CREATE STREAM out WITH (VALUE_FORMAT = 'PROTOBUF') AS SELECT n, MAP('x' := n) AS m FROM s; INSERT INTO s VALUES (2);`,
@@ -154,7 +154,7 @@ test("key schemas are inferred, and keys are equal regardless of their schema id
     await serializerOf(service, "t-key", "AVRO", '"string"'),
     await serializerOf(service, "t-key", "AVRO", ["null", "string"]),
   ];
-  await executeText(
+  await executeStatements(
     service,
     `CREATE STREAM s WITH (KAFKA_TOPIC = 't', FORMAT = 'AVRO');
     CREATE TABLE page_sums AS SELECT ROWKEY, SUM(n) AS n FROM s GROUP BY ROWKEY;
@@ -166,7 +166,7 @@ test("key schemas are inferred, and keys are equal regardless of their schema id
   assert.equal(await schemaOf(service, "PAGE_SUMS-key"), '"string"');
   assert.match(await schemaOf(service, "PAIRS-key"), /"name":"PairsKey","namespace":"io.confluent.ksql.avro_schemas"/);
   await serializerOf(service, "p-key", "PROTOBUF", proto("message K { int32 a = 1; string b = 2; }"));
-  await executeText(
+  await executeStatements(
     service,
     "CREATE TABLE p (v INT) WITH (KAFKA_TOPIC = 'p', FORMAT = 'PROTOBUF'); INSERT INTO p VALUES (1, 'x', 5);",
   );
@@ -183,7 +183,7 @@ test("VALUE_SCHEMA_ID and VALUE_SCHEMA_FULL_NAME select a schema and a message, 
   );
   await read(service, "", "PROTOBUF", ", VALUE_SCHEMA_ID = 1, VALUE_SCHEMA_FULL_NAME = 'shop.B'");
   await serializerOf(service, "t-value", "PROTOBUF", proto("message Newer { string s = 1; }"));
-  await executeText(service, "INSERT INTO s (`n`) VALUES (3);");
+  await executeStatements(service, "INSERT INTO s (`n`) VALUES (3);");
   assert.deepEqual(hexOf(service, "t", "value"), ["0000000001" + "0202" + "0803"]);
   const source = service.catalogue.sources.get("S");
   assert.match(
@@ -191,11 +191,11 @@ test("VALUE_SCHEMA_ID and VALUE_SCHEMA_FULL_NAME select a schema and a message, 
     /\(`n` INTEGER\).*VALUE_SCHEMA_ID = '1', VALUE_SCHEMA_FULL_NAME = 'shop.B'/,
   );
   await assert.rejects(
-    executeText(service, "CREATE STREAM r WITH (VALUE_SCHEMA_ID = 1) AS SELECT * FROM s;"),
+    executeStatements(service, "CREATE STREAM r WITH (VALUE_SCHEMA_ID = 1) AS SELECT * FROM s;"),
     /no field for the column n/,
   );
   const asAvro = "CREATE STREAM a WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'AVRO', VALUE_SCHEMA_ID = 1);";
-  await assert.rejects(executeText(service, asAvro), /with the id 1 is of the type PROTOBUF, not AVRO/);
+  await assert.rejects(executeStatements(service, asAvro), /with the id 1 is of the type PROTOBUF, not AVRO/);
 });
 
 test("WRAP_SINGLE_VALUE = FALSE reads and writes a schema without fields", async (context) => {
@@ -204,7 +204,7 @@ test("WRAP_SINGLE_VALUE = FALSE reads and writes a schema without fields", async
   await assert.rejects(read(service, "", "AVRO"), /WRAP_SINGLE_VALUE = FALSE/);
   await assert.rejects(read(service, "(n INT)", "AVRO"), /WRAP_SINGLE_VALUE = FALSE/);
   await read(service, "", "AVRO", ", WRAP_SINGLE_VALUE = FALSE");
-  await executeText(
+  await executeStatements(
     service,
     "CREATE STREAM j WITH (VALUE_FORMAT = 'JSON_SR', WRAP_SINGLE_VALUE = FALSE) AS SELECT * FROM s; INSERT INTO s (ROWVAL) VALUES (2);",
   );
@@ -220,7 +220,7 @@ test("PROTOBUF_NOSR has no schema id, and writes NULL by its nullable representa
   ];
   for (const [property, hex, row] of cases) {
     const service = open(context);
-    await executeText(
+    await executeStatements(
       service,
       `CREATE STREAM s (k INT KEY, n INT, t STRING) WITH (KAFKA_TOPIC = 't', FORMAT = 'PROTOBUF_NOSR'${property}); INSERT INTO s (k, n) VALUES (1, 1);`,
     );
@@ -248,7 +248,7 @@ test("a NULL that a result's format cannot keep is reported with its path", asyn
     ...avroRecord({}),
     fields: [{ name: "N", type: "int", default: 7 }],
   });
-  await executeText(
+  await executeStatements(
     service,
     `CREATE TABLE t (id INT PRIMARY KEY, n INT, l ARRAY<STRUCT<x INT>>, m MAP<STRING, INT>) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
     CREATE TABLE nosr WITH (VALUE_FORMAT = 'PROTOBUF_NOSR') AS SELECT * FROM t;
@@ -277,7 +277,7 @@ test("a NULL that a result's format cannot keep is reported with its path", asyn
 
 test("an integer SUM that overflows is reported, and is exact again when it fits", async (context) => {
   const service = open(context);
-  await executeText(
+  await executeStatements(
     service,
     `CREATE STREAM s (id INT KEY, n INT, b BIGINT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
     CREATE TABLE sums AS SELECT id, SUM(n) AS n, SUM(b) AS b FROM s GROUP BY id;

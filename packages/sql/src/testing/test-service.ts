@@ -18,7 +18,7 @@ import { queryGraph } from "../graph/query-graph.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { type NewRecord, recordOf } from "../queries/insert-values.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { inferSource } from "../service/schemas/infer-source.ts";
 import type { SampleRecord } from "../service/schemas/newest-records.ts";
 import { registerSchemas } from "../service/schemas/register-schemas.ts";
@@ -92,7 +92,7 @@ export class TestService {
       const { misfits, ...record } = recordOf(statement, source, this.context);
       for (const reason of misfits) this.problems.push({ doing: `writing a row to ${source.topic}`, reason });
       this.write(source.topic, { ...record, timestamp: record.timestamp ?? 0 });
-    } else throw new Refusal(statement, "This statement is not allowed in a test.");
+    } else throw new StatementError(statement, "This statement is not allowed in a test.");
     return undefined;
   }
 

@@ -1,16 +1,16 @@
 /** Renamed fields, and keys that become equal in their columns, are reported at any depth and in all formats. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { executeText, openTestService } from "./open-test-service.ts";
+import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecord, serializerOf } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
 async function open(context: TestContext, source: string, properties: string): Promise<TestService> {
   const service = openTestService();
   context.after(() => service.close());
-  await executeText(service, `CREATE ${source} WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, ${properties});`);
+  await executeStatements(service, `CREATE ${source} WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, ${properties});`);
   const kind = source.split(" ")[0];
-  await executeText(service, `CREATE ${kind} copy WITH (FORMAT = 'JSON') AS SELECT * FROM t;`);
+  await executeStatements(service, `CREATE ${kind} copy WITH (FORMAT = 'JSON') AS SELECT * FROM t;`);
   return service;
 }
 

@@ -3,7 +3,7 @@ import type { Catalogue } from "../catalogue/catalogue.ts";
 import { sourcesOf } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { Source } from "../sources/source.ts";
-import type { Author, TopicUse } from "./user.ts";
+import type { Author, TopicAccess } from "./user.ts";
 
 /** Sets the author of what the statement has created. Changed streams and tables keep their original author. */
 export function withAuthor(author: Author | undefined, before: Catalogue, after: Catalogue): Catalogue {
@@ -33,7 +33,7 @@ export function topicsOfOtherAuthors(before: Catalogue, after: Catalogue, princi
   return [...new Set([...sources, ...targets].map(({ topic }) => topic))];
 }
 
-export function topicUseOf({ plan, isKeeper }: PersistentQuery, target: Source): TopicUse {
+export function topicAccessOf({ plan, isKeeper }: PersistentQuery, target: Source): TopicAccess {
   const reads = [...new Set(sourcesOf(plan.step).map(({ topic }) => topic))];
   return { reads, writes: isKeeper === true ? [] : [target.topic] };
 }

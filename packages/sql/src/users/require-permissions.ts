@@ -1,7 +1,7 @@
 /** Checks a user's permissions for topics before a statement is carried out. */
-import type { AuthenticatedUser, TopicUse } from "./user.ts";
+import type { AuthenticatedUser, TopicAccess } from "./user.ts";
 
-export interface RequiredTopicAccess extends Partial<TopicUse> {
+export interface RequiredTopicAccess extends Partial<TopicAccess> {
   readonly deletes?: readonly string[];
 }
 

@@ -20,13 +20,13 @@ export interface Author {
 }
 
 /** The topics that a query reads and writes. */
-export interface TopicUse {
+export interface TopicAccess {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
 }
 
 /** Returns why the author may not do that, as a sentence; undefined if it is allowed. */
-export type AuthorAuthorizer = (author: Author, use: TopicUse) => string | undefined;
+export type AuthorAuthorizer = (author: Author, use: TopicAccess) => string | undefined;
 
 /**
  * Reads the cluster's ACLs. Authors are checked against these, since they have no connection on which the brokers could

@@ -21,7 +21,7 @@ const dayMs = 86_400_000;
 export function castOf(
   from: SqlType,
   to: SqlType,
-  castPlain: typeof castOfPlain = castOfPlain,
+  castPlain: typeof scalarCastOf = scalarCastOf,
 ): Conversion | undefined {
   if (from.kind === "ARRAY" && to.kind === "ARRAY") {
     const castItem = castOf(from.items, to.items, castPlain);
@@ -41,7 +41,7 @@ export function castOf(
 }
 
 /** Fields are matched by name. Missing ones are NULL. */
-function castOfStruct(from: StructSqlType, to: StructSqlType, castPlain: typeof castOfPlain): Conversion | undefined {
+function castOfStruct(from: StructSqlType, to: StructSqlType, castPlain: typeof scalarCastOf): Conversion | undefined {
   const casts: { readonly index: number; readonly cast: Conversion }[] = [];
   for (const field of to.fields) {
     const index = from.fields.findIndex(({ name }) => name === field.name);
@@ -68,7 +68,7 @@ function orNull(convert: Conversion, value: SqlValue): SqlValue {
   return value === null ? null : convert(value);
 }
 
-export function castOfPlain(from: SqlType, to: SqlType): Conversion | undefined {
+export function scalarCastOf(from: SqlType, to: SqlType): Conversion | undefined {
   if (to.kind === "VARCHAR") {
     if (from.kind === "VARCHAR") return identityConversion;
     return from.kind === "BYTES" ? undefined : (value) => valueText(value, from);

@@ -3,7 +3,7 @@ import { SqlError } from "../parser/sql-error.ts";
 import { TokenReader } from "../parser/token-reader.ts";
 import type { Node } from "../parser/tree.ts";
 import { type Duration, printDuration, readDuration, type TimeUnit } from "../parser/windows.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 
 const dayMs = 86_400_000;
 
@@ -21,7 +21,10 @@ const unitsMs: Readonly<Record<TimeUnit, number>> = {
 export function milliseconds(duration: Duration): number {
   const result = Number(duration.count) * unitsMs[duration.unit];
   if (Number.isSafeInteger(result)) return result;
-  throw new Refusal(duration, `${duration.count} ${duration.unit} is not a whole number of milliseconds up to 2^53.`);
+  throw new StatementError(
+    duration,
+    `${duration.count} ${duration.unit} is not a whole number of milliseconds up to 2^53.`,
+  );
 }
 
 /** Parses a text such as `1 HOUR`. Throws a Refusal at `node` if it is invalid. */
@@ -30,7 +33,7 @@ export function millisecondsOfText(text: string, node: Node): number {
     return milliseconds(readDuration(new TokenReader(text)));
   } catch (error) {
     if (!(error instanceof SqlError)) throw error;
-    throw new Refusal(node, `'${text}' is not a duration. Expected for example '1 HOUR'.`);
+    throw new StatementError(node, `'${text}' is not a duration. Expected for example '1 HOUR'.`);
   }
 }
 

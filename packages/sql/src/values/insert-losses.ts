@@ -4,29 +4,29 @@ import { type SqlType, typeText } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 
 /** `from` can be converted to `to`. `path` names the value. */
-export function* insertLosses(value: SqlValue, from: SqlType, to: SqlType, path: string): Generator<string> {
+export function* lossyInsertWarnings(value: SqlValue, from: SqlType, to: SqlType, path: string): Generator<string> {
   if (value === null) return;
-  if (from.kind === "VARCHAR") yield* textLosses(value as string, to, path);
+  if (from.kind === "VARCHAR") yield* lossyTextWarnings(value as string, to, path);
   if (from.kind === "ARRAY" && to.kind === "ARRAY")
-    for (const item of value as Row) yield* insertLosses(item, from.items, to.items, `${path}[]`);
+    for (const item of value as Row) yield* lossyInsertWarnings(item, from.items, to.items, `${path}[]`);
   if (from.kind === "MAP" && to.kind === "MAP")
     for (const [key, item] of value as ReadonlyMap<SqlValue, SqlValue>) {
-      yield* insertLosses(key, from.keys, to.keys, `${path}[]`);
-      yield* insertLosses(item, from.values, to.values, `${path}[]`);
+      yield* lossyInsertWarnings(key, from.keys, to.keys, `${path}[]`);
+      yield* lossyInsertWarnings(item, from.values, to.values, `${path}[]`);
     }
   if (from.kind === "STRUCT" && to.kind === "STRUCT")
     for (const [index, { name, type }] of from.fields.entries()) {
       const field = to.fields.find((each) => each.name === name);
       const item = (value as Row)[index] ?? null;
-      if (field !== undefined) yield* insertLosses(item, type, field.type, `${path}->${name}`);
-      else if (item !== null) yield droppedField(path, name);
+      if (field !== undefined) yield* lossyInsertWarnings(item, type, field.type, `${path}->${name}`);
+      else if (item !== null) yield droppedFieldMessage(path, name);
     }
 }
 
-export const droppedField = (path: string, name: string): string =>
+export const droppedFieldMessage = (path: string, name: string): string =>
   `${path} has no field ${name}, so that value is not written.`;
 
-export function* textLosses(text: string, to: SqlType, path: string): Generator<string> {
+export function* lossyTextWarnings(text: string, to: SqlType, path: string): Generator<string> {
   if ((to.kind === "TIME" || to.kind === "TIMESTAMP") && /[.,]\d{3}0*[1-9]/.test(text))
     yield `${path} has milliseconds, so '${text}' is cut.`;
   if (to.kind !== "DECIMAL") return;

@@ -1,7 +1,7 @@
 /** Resolves the types in statements, including own types. */
 import type { DataType, DecimalType } from "../parser/data-types.ts";
 import { nearestName } from "../parser/nearest-name.ts";
-import { Refusal } from "../refusal.ts";
+import { StatementError } from "../refusal.ts";
 import { precisionMax } from "./limits.ts";
 import type { SqlType } from "./sql-type.ts";
 
@@ -30,7 +30,7 @@ export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string,
       const type = customTypes.get(name);
       if (type !== undefined) return type;
       const nearest = nearestName(name, [...customTypes.keys(), "VARCHAR", "BIGINT", "DOUBLE", "BOOLEAN", "TIMESTAMP"]);
-      throw new Refusal(
+      throw new StatementError(
         dataType,
         `Type ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
       );
@@ -44,13 +44,16 @@ function resolveDecimal(dataType: DecimalType): SqlType {
   const precision = Number(dataType.precision);
   const scale = Number(dataType.scale);
   if (!Number.isInteger(precision) || precision < 1 || precision > precisionMax) {
-    throw new Refusal(
+    throw new StatementError(
       dataType,
       `The precision of a DECIMAL must be from 1 to ${precisionMax}, not ${dataType.precision}.`,
     );
   }
   if (!Number.isInteger(scale) || scale > precision) {
-    throw new Refusal(dataType, `The scale of a DECIMAL with ${precision} digits must be from 0 to ${precision}.`);
+    throw new StatementError(
+      dataType,
+      `The scale of a DECIMAL with ${precision} digits must be from 0 to ${precision}.`,
+    );
   }
   return { kind: "DECIMAL", precision, scale };
 }

@@ -1,5 +1,5 @@
 /** Implicit widening: INT → BIGINT → DECIMAL → DOUBLE, and the same for their ARRAY, MAP and STRUCT types. */
-import { type Conversion, castOf, castOfPlain } from "./casts.ts";
+import { type Conversion, castOf, scalarCastOf } from "./casts.ts";
 import type { DecimalSqlType, SqlType, StructField, StructSqlType } from "./sql-type.ts";
 
 const numbers: readonly SqlType["kind"][] = ["INT", "BIGINT", "DECIMAL", "DOUBLE"];
@@ -55,8 +55,8 @@ function widerStruct(one: StructSqlType, other: StructSqlType): SqlType | undefi
 }
 
 /** Returns the conversion to a wider type; undefined if it needs a CAST. */
-export function wideningOf(from: SqlType, to: SqlType): Conversion | undefined {
-  return castOf(from, to, (plain, wider) => (isWider(plain, wider) ? castOfPlain(plain, wider) : undefined));
+export function wideningConversion(from: SqlType, to: SqlType): Conversion | undefined {
+  return castOf(from, to, (plain, wider) => (isWider(plain, wider) ? scalarCastOf(plain, wider) : undefined));
 }
 
 function isWider(from: SqlType, to: SqlType): boolean {

@@ -1,12 +1,12 @@
 /** A running instance of an application. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { Deadline, type EpochMembership, type PartitionReader, type PartitionState } from "@samsa/client/internals";
+import { Deadline, type HeartbeatMembership, type PartitionReader, type PartitionState } from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { CommandSender, type CommandTarget, type SendOptions } from "../event-sourcing/command-sender.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { AssignedTask } from "../group/assigned-task.ts";
-import { adoptTopology } from "../group/changed-topology.ts";
+import { updateGroupTopology } from "../group/changed-topology.ts";
 import { targetTasks } from "../group/describe-group.ts";
 import { GroupStatuses } from "../group/group-statuses.ts";
 import { KeyLocator } from "../group/key-locator.ts";
@@ -18,16 +18,16 @@ import type { StepError } from "../runtime/step-error.ts";
 import { MemoryRows } from "../stores/memory/memory-rows.ts";
 import type { StateStorage } from "../stores/task-state.ts";
 import { type ApplicationState, ApplicationStateTracker } from "./application-state.ts";
-import { AssignmentCheck } from "./assignment-check.ts";
+import { AssignmentCompletenessCheck } from "./assignment-completeness-check.ts";
 import { handleBadRecord } from "./bad-records.ts";
 import { followGlobalTables } from "./follow-global-tables.ts";
 import { Instance } from "./instance.ts";
 import { endpointOf, type RunSettings } from "./options.ts";
 import { atLeastOnceOutput, exactlyOnceOutput, type Output } from "./output/output.ts";
-import { RefusedResults } from "./output/refused-results.ts";
+import { RejectedOutputRecords } from "./output/rejected-output-records.ts";
 import { type ProcessedOffset, RepartitionPurge } from "./repartition-purge.ts";
 import { StartOffsets } from "./start-offsets.ts";
-import { PartitionFollowers } from "./tasks/followers.ts";
+import { PartitionTailers } from "./tasks/followers.ts";
 import { TaskOpener } from "./tasks/open-tasks.ts";
 
 export interface ApplicationParts {
@@ -58,10 +58,10 @@ export class Application implements AsyncDisposable {
   readonly #states = new ApplicationStateTracker();
   readonly #output: Output;
   readonly #reader: PartitionReader;
-  readonly #followers: PartitionFollowers;
+  readonly #followers: PartitionTailers;
   readonly #globalTables: GlobalTables;
   readonly #instance: Instance;
-  readonly #group: EpochMembership<AssignedTask>;
+  readonly #group: HeartbeatMembership<AssignedTask>;
   readonly #purge: RepartitionPurge;
   readonly #queries: Queries;
   readonly #keyLocator: KeyLocator;
@@ -69,7 +69,7 @@ export class Application implements AsyncDisposable {
   readonly #senders = new Map<string, CommandSender<unknown, unknown, unknown>>();
   readonly #ended = Promise.withResolvers<void>();
   readonly #statuses: GroupStatuses;
-  readonly #assignmentCheck: AssignmentCheck;
+  readonly #assignmentCheck: AssignmentCompletenessCheck;
   #mustStopAll = false;
   #closing: Promise<void> | undefined;
   /** Rejects the call of `start`; undefined when the application has started. */
@@ -92,9 +92,9 @@ export class Application implements AsyncDisposable {
     const outOfRange = (input: PartitionState): void =>
       void startOffsets.skipGap(input).then(() => this.#reader.wake(), failed);
     this.#reader = kafka.partitionReader({ isolation: "read_committed" }, { arrived: wake, outOfRange, failed });
-    this.#followers = new PartitionFollowers(kafka, logger, failed);
+    this.#followers = new PartitionTailers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new MemoryRows(groupBytes));
-    const refused = new RefusedResults();
+    const refused = new RejectedOutputRecords();
     const handleFailure = (error: StepError): void => handleBadRecord(error, settings.onBadRecord, { logger, send });
     const opener = new TaskOpener({
       kafka,
@@ -150,7 +150,7 @@ export class Application implements AsyncDisposable {
       mustStop: () => void this.close().catch(failed),
       failed,
     });
-    this.#assignmentCheck = new AssignmentCheck({
+    this.#assignmentCheck = new AssignmentCompletenessCheck({
       target: () => targetTasks(kafka, this.#group.identity, new Deadline(kafka.cluster.world.clock, targetTimeoutMs)),
       areAtWork: (tasks) => this.#instance.isComplete && tasks.every((task) => this.#instance.has(task)),
       settled: () => this.#showState(),
@@ -170,7 +170,7 @@ export class Application implements AsyncDisposable {
       endpoint: settings.endpoint === undefined ? undefined : endpointOf(settings.endpoint),
       endpointsChanged: (endpoints) => this.#keyLocator.update(endpoints),
       graphRefused: (deadline) =>
-        adoptTopology(kafka, applicationId, graph, {
+        updateGroupTopology(kafka, applicationId, graph, {
           logger,
           deadline,
           movedStores: settings.movedStores,

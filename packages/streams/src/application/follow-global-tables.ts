@@ -1,9 +1,9 @@
 /** Reads the topics of global tables: completely before the first task starts, then as they grow. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, offsetsAt, type RawRecord, specialTimestamp } from "@samsa/client/internals";
+import { Deadline, offsetsForTimestamp, type RawRecord, specialTimestamp } from "@samsa/client/internals";
 import type { GlobalTables } from "../runtime/global-tables.ts";
 import { StepError } from "../runtime/step-error.ts";
-import type { FollowedPartition, PartitionFollowers } from "./tasks/followers.ts";
+import type { PartitionTailers, TailedPartition } from "./tasks/followers.ts";
 
 const endsMsMax = 60_000;
 
@@ -13,7 +13,7 @@ const endsMsMax = 60_000;
  */
 export async function followGlobalTables(
   kafka: Kafka,
-  followers: PartitionFollowers,
+  followers: PartitionTailers,
   tables: GlobalTables,
   handleFailure: (error: StepError) => void,
 ): Promise<void> {
@@ -23,7 +23,7 @@ export async function followGlobalTables(
     const { partitions } = await cluster.topic(topic, deadline);
     const topicPartitions = partitions.map(({ partition }) => ({ topic, partition }));
     const how = { isReadCommitted: true, deadline };
-    const ends = await offsetsAt(cluster, topicPartitions, specialTimestamp.latest, how);
+    const ends = await offsetsForTimestamp(cluster, topicPartitions, specialTimestamp.latest, how);
     await Promise.all(
       ends.map(async ({ partition, offset }) => {
         const recordOf = ({ headers, ...raw }: RawRecord) => ({
@@ -33,7 +33,7 @@ export async function followGlobalTables(
           headers: headers?.headers ?? [],
         });
         const prepare = (raw: RawRecord) => tables.prepare(recordOf(raw));
-        const apply: FollowedPartition["apply"] = (raw) => {
+        const apply: TailedPartition["apply"] = (raw) => {
           const record = recordOf(raw);
           try {
             tables.update(record);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Kafka, KafkaError } from "@samsa/client";
-import type { Commit, EpochMembership } from "@samsa/client/internals";
+import type { Commit, HeartbeatMembership } from "@samsa/client/internals";
 import { type Clock, createRealWorld, silentLogger } from "@samsa/env";
 import type { AssignedTask } from "../group/assigned-task.ts";
 import { Instance, type InstanceOptions } from "./instance.ts";
@@ -51,7 +51,7 @@ function instanceWith(
     ...options,
   });
   const identity = { groupId: "group", memberId: "member", instanceId: null, generation: 1 };
-  instance.start({ identity, start() {} } as unknown as EpochMembership<AssignedTask>);
+  instance.start({ identity, start() {} } as unknown as HeartbeatMembership<AssignedTask>);
   instance.assigned(tasks);
   return instance;
 }

@@ -9,7 +9,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import {
   type AssignmentOwner,
   type Commit,
-  type EpochMembership,
+  type HeartbeatMembership,
   isRetriableGroupError,
   type OffsetToCommit,
 } from "@samsa/client/internals";
@@ -18,7 +18,7 @@ import { type AssignedTask, taskName } from "../group/assigned-task.ts";
 import { StepError } from "../runtime/step-error.ts";
 import type { TaskState } from "../stores/task-state.ts";
 import { isTransactionLost, type Output } from "./output/output.ts";
-import type { RefusedResults } from "./output/refused-results.ts";
+import type { RejectedOutputRecords } from "./output/rejected-output-records.ts";
 import type { UncommittedProgress } from "./start-offsets.ts";
 import type { ActiveTask } from "./tasks/active-task.ts";
 import { Wakeup } from "./wakeup.ts";
@@ -52,7 +52,7 @@ export interface InstanceOptions {
   /** Keeps the results of lost tasks, in case they are assigned to this instance again. */
   readonly keepDone: (work: readonly UncommittedProgress[]) => void;
   /** Undefined: a rejected result ends the application. */
-  readonly refused: RefusedResults | undefined;
+  readonly refused: RejectedOutputRecords | undefined;
   /** Throws if the application must end. */
   readonly handleFailure: (error: StepError) => void;
   /** Called when tasks were added, removed or opened. */
@@ -78,7 +78,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
   readonly #slots = new Map<string, TaskSlot>();
   /** Work that must run between two slices of processing. */
   #requests: (() => Promise<void>)[] = [];
-  #group: EpochMembership<AssignedTask> | undefined;
+  #group: HeartbeatMembership<AssignedTask> | undefined;
   #running: Promise<void> = Promise.resolve();
   /** True if records may have been sent since the last commit. */
   #hasBegun = false;
@@ -129,7 +129,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
     return this.#slots.get(taskName(task))?.assigned.role === task.role;
   }
 
-  start(group: EpochMembership<AssignedTask>): void {
+  start(group: HeartbeatMembership<AssignedTask>): void {
     this.#group = group;
     this.#running = this.#run();
     group.start(this);

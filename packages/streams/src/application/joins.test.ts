@@ -1,12 +1,12 @@
 /** Joins on a node, with matching rows in different partitions. */
 import { test } from "node:test";
 import { text } from "@samsa/client";
-import { startApplicationBed } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-bed.ts";
 import { Builder } from "../dsl/builder.ts";
 import type { Application } from "./application.ts";
 import { run } from "./run.ts";
 
-const { node, kafka, directory, createTopics } = await startApplicationBed();
+const { node, kafka, directory, createTopics } = await startApplicationFixture();
 
 const texts = { key: text, value: text };
 

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
-import { startApplicationBed } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-bed.ts";
 import { Builder, run } from "../index.ts";
 
 const sessionMs = 600;
-const { node, kafka, directory, createTopics } = await startApplicationBed({
+const { node, kafka, directory, createTopics } = await startApplicationFixture({
   "group.streams.session.timeout.ms": `${sessionMs}`,
   "group.streams.min.session.timeout.ms": `${sessionMs}`,
 });

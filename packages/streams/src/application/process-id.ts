@@ -10,7 +10,7 @@ import { randomUuid } from "@samsa/protocol";
 
 const fileName = "process-id";
 
-export async function processIdIn(directory: string, { files, random }: World): Promise<string> {
+export async function loadProcessId(directory: string, { files, random }: World): Promise<string> {
   const path = `${directory}/${fileName}`;
   if ((await files.status(path)) !== undefined) {
     const kept = (await files.readWhole(path)).toString().trim();

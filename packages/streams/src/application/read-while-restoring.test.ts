@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { KafkaError, text } from "@samsa/client";
-import { startApplicationBed } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-bed.ts";
 import { Builder } from "../dsl/builder.ts";
 import { run } from "./run.ts";
 
-const { node, kafka, createTopics } = await startApplicationBed();
+const { node, kafka, createTopics } = await startApplicationFixture();
 
 test("reading a row while its store is being restored throws a retriable error instead of returning null", async () => {
   await createTopics({ in: 2 });

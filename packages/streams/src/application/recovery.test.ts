@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { int64, Kafka, text } from "@samsa/client";
 import { startNode } from "samsa";
-import { startApplicationBed } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-bed.ts";
 import { type Application, Builder, type RunOptions, run } from "../index.ts";
 
 // A deleted topic must not be created again by a metadata request.
@@ -14,7 +14,7 @@ const {
   kafka,
   directory,
   createTopics: make,
-} = await startApplicationBed({ "auto.create.topics.enable": "false" });
+} = await startApplicationFixture({ "auto.create.topics.enable": "false" });
 
 const texts = { key: text, value: text };
 

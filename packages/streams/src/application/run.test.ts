@@ -7,7 +7,7 @@ import { Deadline } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
-import { startApplicationBed } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-bed.ts";
 import { tumbling } from "../dsl/aggregations/windows.ts";
 import { Builder } from "../dsl/builder.ts";
 import { heartbeatTopology } from "../group/heartbeat-topology.ts";
@@ -17,7 +17,7 @@ import type { RunOptions } from "./options.ts";
 import { RepartitionPurge } from "./repartition-purge.ts";
 import { run } from "./run.ts";
 
-const { node, kafka, directory, createTopics: make } = await startApplicationBed();
+const { node, kafka, directory, createTopics: make } = await startApplicationFixture();
 
 const texts = { key: text, value: text };
 

@@ -6,17 +6,17 @@ import type { Builder } from "../dsl/builder.ts";
 import { functions } from "../generated/calls.ts";
 import { checkCoPartitioning } from "../graph/co-partitioning.ts";
 import { missingTopics } from "../graph/missing-topics.ts";
-import { checkMovedStores } from "../graph/moved-stores.ts";
+import { checkStoresNotRenumbered } from "../graph/moved-stores.ts";
 import { subTopologiesOf } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
-import { adoptTopology } from "../group/changed-topology.ts";
+import { updateGroupTopology } from "../group/changed-topology.ts";
 import { heartbeatTopology } from "../group/heartbeat-topology.ts";
 import { diskStorage } from "../state/disk-storage.ts";
 import { memoryStorage } from "../stores/memory/memory-storage.ts";
 import type { StateStorage } from "../stores/task-state.ts";
 import { Application } from "./application.ts";
 import { type RunOptions, type RunSettings, runSettings } from "./options.ts";
-import { newProcessId, processIdIn } from "./process-id.ts";
+import { loadProcessId, newProcessId } from "./process-id.ts";
 
 const lookAgainMs = 500;
 
@@ -26,11 +26,11 @@ const lookAgainMs = 500;
  */
 export async function run(builder: Builder, options: RunOptions): Promise<Application> {
   checkCall(functions.run, [builder, options]);
-  return runOn(builder, options);
+  return runWithWorld(builder, options);
 }
 
 /** `kept` stores the state instead of the options' directory. */
-export async function runOn(builder: Builder, options: RunOptions, kept?: StateStorage): Promise<Application> {
+export async function runWithWorld(builder: Builder, options: RunOptions, kept?: StateStorage): Promise<Application> {
   const settings = runSettings(options);
   const { topology } = builder;
   const [decider] = topology.exactlyOnceSteps;
@@ -46,9 +46,9 @@ export async function runOn(builder: Builder, options: RunOptions, kept?: StateS
     await createTopics(kafka, topology);
     await checkTopics(kafka, topology, settings, deadline);
     const graph = heartbeatTopology(topology, applicationId);
-    await adoptTopology(kafka, applicationId, graph, { logger, deadline, movedStores: settings.movedStores });
+    await updateGroupTopology(kafka, applicationId, graph, { logger, deadline, movedStores: settings.movedStores });
     const hasDirectory = kept === undefined && hasDiskStores(topology);
-    const processId = hasDirectory ? await processIdIn(directory, world) : newProcessId(world.random);
+    const processId = hasDirectory ? await loadProcessId(directory, world) : newProcessId(world.random);
     const storesWithoutChangelog = (task: string): string[] => storesWithoutChangelogOf(topology, task);
     const storage = hasDirectory
       ? await diskStorage({ ...world, logger, directory, storesWithoutChangelog })
@@ -89,7 +89,7 @@ async function checkTopics(
     const { topics } = await kafka.cluster.allTopics(deadline);
     const missing = missingTopics(topology, (topic) => topics.has(topic));
     if (missing.length === 0) {
-      if (movedStores === "refuse") checkMovedStores(topology, applicationId, new Set(topics.keys()));
+      if (movedStores === "refuse") checkStoresNotRenumbered(topology, applicationId, new Set(topics.keys()));
       checkCoPartitioning(topology, (topic) => topics.get(topic)?.partitions.length ?? 0);
       return;
     }

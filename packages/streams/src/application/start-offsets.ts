@@ -5,13 +5,13 @@ import {
   committedOffsets,
   Deadline,
   type OffsetToCommit,
-  offsetsAt,
+  offsetsForTimestamp,
   type PartitionState,
   specialTimestamp,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import type { Topology } from "../graph/topology.ts";
-import { offsetsMsMax } from "./tasks/followers.ts";
+import { taskOpenTimeoutMs } from "./tasks/followers.ts";
 
 export interface StartOffset extends CommittedOffset {
   /**
@@ -60,7 +60,7 @@ export class StartOffsets {
 
   async of(topics: readonly string[], partition: number, signal: AbortSignal): Promise<StartOffset[]> {
     const { cluster } = this.#kafka;
-    const deadline = new Deadline(cluster.world.clock, offsetsMsMax, signal);
+    const deadline = new Deadline(cluster.world.clock, taskOpenTimeoutMs, signal);
     // The request names no member, because the last owner has given up the task or was removed from the group.
     const group = { groupId: this.#applicationId, memberId: null, generation: -1 } as const;
     const partitions = topics.map((topic) => ({ topic, partition }));
@@ -86,7 +86,7 @@ export class StartOffsets {
   async skipGap(input: PartitionState): Promise<void> {
     const next = input.fetchOffset;
     input.fetchOffset = undefined;
-    const { offset } = await this.#begin(input, new Deadline(this.#kafka.cluster.world.clock, offsetsMsMax));
+    const { offset } = await this.#begin(input, new Deadline(this.#kafka.cluster.world.clock, taskOpenTimeoutMs));
     this.#logger.warn(
       `${input.name} no longer has records from offset ${next} on: the application continues at ${offset}`,
     );
@@ -97,7 +97,10 @@ export class StartOffsets {
     const start = this.#late.get(topic);
     const topicPartitions = [{ topic, partition }];
     const time = start === "latest" ? specialTimestamp.latest : specialTimestamp.earliest;
-    const [begin] = await offsetsAt(this.#kafka.cluster, topicPartitions, time, { isReadCommitted: true, deadline });
+    const [begin] = await offsetsForTimestamp(this.#kafka.cluster, topicPartitions, time, {
+      isReadCommitted: true,
+      deadline,
+    });
     // Older records have already been deleted.
     const requested = typeof start === "object" ? (start[partition] ?? 0) : 0;
     const offset = Math.max(begin?.offset ?? 0, requested);

@@ -29,7 +29,7 @@ export interface DeciderOptions {
 const repeatableMsByDefault = 24 * 60 * 60 * 1000;
 
 /** Adds the step that decides commands. Returns the table of the states. */
-export function addDecider<Id, Command, Event, State>(
+export function addCommandHandlerStep<Id, Command, Event, State>(
   topology: TopologyBuilder,
   name: string,
   decider: Decider<Command, Event, State>,

@@ -112,7 +112,7 @@ test("forwarding a result without a key fails once its record has been processed
 });
 
 /** Only compiled, never called: the compiler must reject the marked lines. */
-export function refusedByTypes(stream: Stream<string, string>, table: Table<string, string>): void {
+export function callsThatMustNotCompile(stream: Stream<string, string>, table: Table<string, string>): void {
   // @ts-expect-error: asynchronous
   stream.mapValues(async (value) => value);
   // @ts-expect-error: asynchronous
@@ -124,7 +124,7 @@ export function refusedByTypes(stream: Stream<string, string>, table: Table<stri
 }
 
 /** Functions with explicit types must still be accepted. */
-export function acceptedByTypes<Value, Result>(
+export function callsThatMustCompile<Value, Result>(
   stream: Stream<string, Value>,
   by: (value: Value) => Result,
   look: (value: Value) => unknown,

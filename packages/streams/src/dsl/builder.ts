@@ -11,11 +11,11 @@ import type { TimestampExtractor, Topology } from "../graph/topology.ts";
 import { type StoreSettings, TopologyBuilder } from "../graph/topology-builder.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
-import { type Aggregate, addDecider, type DeciderOptions } from "./aggregate.ts";
+import { type Aggregate, addCommandHandlerStep, type DeciderOptions } from "./aggregate.ts";
 import type { CustomStore } from "./custom-stores.ts";
 import { GlobalTable } from "./global-table.ts";
 import { Graph } from "./graph.ts";
-import { completeTypes, type MaterializedSource, type Typed } from "./options.ts";
+import { type MaterializedSource, type Typed, withDefaultTypes } from "./options.ts";
 import { Stream } from "./stream.ts";
 import { Table } from "./table.ts";
 import { addTableSource } from "./table-source.ts";
@@ -159,7 +159,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
     types: DeciderTypes<Id, Command, Event, State>,
     options: DeciderOptions = {},
   ): Aggregate<Id, Command, Event, State> {
-    const states = addDecider(this.#topology, name, decider, types, options);
+    const states = addCommandHandlerStep(this.#topology, name, decider, types, options);
     const events = this.stream(topicsOf(name).events, { name: `${name}-events`, key: types.id, value: types.event });
     return { name, types, events, states };
   }
@@ -175,7 +175,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
   }
 
   #typesOf<Key, Value>({ key, value }: Typed<Key, Value>, topic: string): RecordTypes<Key, Value> {
-    return completeTypes({ key, value }, `the topic ${topic}`, this.#topology);
+    return withDefaultTypes({ key, value }, `the topic ${topic}`, this.#topology);
   }
 
   /** @internal */

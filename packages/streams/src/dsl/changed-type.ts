@@ -1,11 +1,11 @@
 /** The type of a row's change in the repartition topic of a grouped table. */
 import type { ValueType } from "@samsa/client";
 import { decodeChange, encodeChange } from "../formats/index.ts";
-import { encoded, prepareNestedType } from "../records/record-bytes.ts";
+import { prepareNestedType, serializeOrThrow } from "../records/record-bytes.ts";
 import type { Change } from "../records/stream-record.ts";
 
 export function changeValueType<Value>(type: ValueType<Value>): ValueType<Change<Value>> {
-  const bytesOf = (value: Value | null): Buffer | null => (value === null ? null : encoded(type, value));
+  const bytesOf = (value: Value | null): Buffer | null => (value === null ? null : serializeOrThrow(type, value));
   const fromBytes = (bytes: Buffer | null): Value | null => (bytes === null ? null : type.decode(bytes));
   return {
     encode: ({ value, old }) => encodeChange({ newValue: bytesOf(value), oldValue: bytesOf(old) }),

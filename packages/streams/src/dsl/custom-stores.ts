@@ -8,7 +8,7 @@ import type { StoreHandle } from "../operators/process.ts";
 import type { View } from "../runtime/queries.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import { type Windowed, type WindowStore, windowStore as windowStoreOf } from "../stores/window-store.ts";
-import { sessionWindowed, timeWindowedInStore } from "./windowed-types.ts";
+import { sessionWindowed, windowStoreKeyType } from "./windowed-types.ts";
 
 export interface WithStores {
   /** The handles that `builder.store` returned. `{ name }` stands for the store of a table. */
@@ -39,7 +39,7 @@ export function windowStore<Key, Value>(options: WindowStoreOptions<Key, Value>)
   const { key, value, sizeMs, retentionMs } = options;
   checkWholeNumbers({ sizeMs }, 1);
   checkWholeNumbers({ retentionMs }, sizeMs);
-  return windowStoreOf({ key: timeWindowedInStore(key, sizeMs), value, sizeMs, retentionMs });
+  return windowStoreOf({ key: windowStoreKeyType(key, sizeMs), value, sizeMs, retentionMs });
 }
 
 /** Defines a store with one value for each key and session. Sessions can have any length. */

@@ -4,7 +4,7 @@ import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { type Processor, type RecordContext, runProcessor } from "../operators/process.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { WithStores } from "./custom-stores.ts";
-import { completeTypes } from "./options.ts";
+import { withDefaultTypes } from "./options.ts";
 
 interface Behind {
   /** The names of the parent steps. */
@@ -45,7 +45,7 @@ export class Graph {
   }
 
   #typesOf<Key, Value>(name: string, { key, value }: Partial<RecordTypes<Key, Value>>): RecordTypes<Key, Value> {
-    return completeTypes({ key, value }, name, this.#topology);
+    return withDefaultTypes({ key, value }, name, this.#topology);
   }
 
   #known(from: string | readonly string[], name: string): string[] {

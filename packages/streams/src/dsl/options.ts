@@ -53,18 +53,18 @@ export interface KnownTypes<Key, Value> {
  * Fills in the default types. Throws KafkaError BAD_OPTION if a type is missing, because the first record would fail
  * otherwise.
  */
-export function completeTypes<Key, Value>(
+export function withDefaultTypes<Key, Value>(
   known: KnownTypes<Key, Value>,
   what: string,
   topology: WithDefaultTypes,
 ): RecordTypes<Key, Value> {
   return {
-    key: completeType(known.key, "key", what, topology),
-    value: completeType(known.value, "value", what, topology),
+    key: withDefaultType(known.key, "key", what, topology),
+    value: withDefaultType(known.value, "value", what, topology),
   };
 }
 
-export function completeType<Value>(
+export function withDefaultType<Value>(
   known: ValueType<Value> | undefined,
   part: "key" | "value",
   what: string,

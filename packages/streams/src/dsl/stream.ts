@@ -6,7 +6,6 @@ import type { JoinSide } from "../formats/index.ts";
 import type { StepPrefix } from "../graph/names.ts";
 import type { RecordPartitioner, TopicNameExtractor } from "../graph/topology.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
-import { callTimeoutMs } from "../operators/blocking-calls.ts";
 import { flatMap } from "../operators/flat-map.ts";
 import { streamTableJoin } from "../operators/joins/stream-table-join.ts";
 import { type AsyncMapping, mapAsync } from "../operators/map-async.ts";
@@ -21,9 +20,10 @@ import {
   peek,
   print,
   rekey,
-  withEntry,
+  withKeyAndValue,
   withValue,
 } from "../operators/stateless.ts";
+import { callTimeoutMs } from "../operators/suspended-step-calls.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import { Grouped } from "./aggregations/grouped.ts";
 import type { WithStores } from "./custom-stores.ts";
@@ -32,14 +32,14 @@ import { addStreamJoin, type JoinedStream, type StreamJoinOptions } from "./join
 import { addJoinGraceBuffer, type TableJoinOptions } from "./joins/stream-table-grace.ts";
 import type { JoinKind } from "./joins/table-join.ts";
 import {
-  completeType,
-  completeTypes,
   type KnownTypes,
   type MaterializedSource,
   type Named,
   type Partitioner,
   type Produced,
   type Typed,
+  withDefaultType,
+  withDefaultTypes,
 } from "./options.ts";
 import { addRepartition, nameRepartition, type RepartitionOptions } from "./repartition.ts";
 import { Table } from "./table.ts";
@@ -114,7 +114,7 @@ export class Stream<Key, Value> {
   ): Stream<Key, Result> {
     const { concurrency, timeoutMs = callTimeoutMs } = options;
     checkWholeNumbers({ concurrency, timeoutMs }, 1);
-    const keyType = completeType(options.key ?? this.#step.key, "key", "mapAsync", this.#topology);
+    const keyType = withDefaultType(options.key ?? this.#step.key, "key", "mapAsync", this.#topology);
     const name = this.#addProcessor("KSTREAM-PROCESSOR-", options, mapAsync({ map, concurrency, timeoutMs, keyType }));
     return this.#next({ ...this.#step, name, key: keyType, value: options.value });
   }
@@ -162,7 +162,7 @@ export class Stream<Key, Value> {
     map: (value: Value, key: Key) => Iterable<readonly [Synchronous<NewKey>, Synchronous<Result>]>,
     options: Typed<NewKey, Result> = {},
   ): Stream<NewKey, Result> {
-    const name = this.#add("KSTREAM-FLATMAP-", options, flatMap(map, withEntry));
+    const name = this.#add("KSTREAM-FLATMAP-", options, flatMap(map, withKeyAndValue));
     return this.#next({ name, key: options.key, value: options.value, hasNewKey: true });
   }
 
@@ -241,7 +241,7 @@ export class Stream<Key, Value> {
     const { partitions, partitioner } = options;
     if (partitions !== undefined) checkWholeNumbers({ partitions }, 1);
     const name = options.name ?? this.#topology.names.step("KSTREAM-REPARTITION-");
-    const types = completeTypes(this.#typesWith(options), `repartition after ${this.#step.name}`, this.#topology);
+    const types = withDefaultTypes(this.#typesWith(options), `repartition after ${this.#step.name}`, this.#topology);
     const how = { ...(partitions === undefined ? {} : { partitions }), partitionOf: partitionBy(partitioner) };
     return this.#next({ ...types, name: this.#repartitioned(name, types, how), hasNewKey: false });
   }
@@ -336,7 +336,7 @@ export class Stream<Key, Value> {
     const storeName = store ?? names.store("KSTREAM-TOTABLE-");
     const known = this.#typesWith(options);
     const parent = this.#step.hasNewKey
-      ? this.#repartitioned(name, completeTypes(known, `the topic before ${name}`, this.#topology))
+      ? this.#repartitioned(name, withDefaultTypes(known, `the topic before ${name}`, this.#topology))
       : this.#step.name;
     const step = { ...known, name, parent, store: storeName, isStoreNamed: store !== undefined, settings: options };
     return new Table(this.#topology, addTableSource(this.#topology, step));
@@ -347,7 +347,7 @@ export class Stream<Key, Value> {
    */
   to(topic: string | TopicNameExtractor<Key, Value>, options: Produced<Key, Value> = {}): void {
     const what = typeof topic === "string" ? `the topic ${topic}` : `what goes to the topics of ${topic.name}`;
-    const types = completeTypes(this.#typesWith(options), what, this.#topology);
+    const types = withDefaultTypes(this.#typesWith(options), what, this.#topology);
     const name = this.#topology.names.step("KSTREAM-SINK-", options.name);
     const partitionOf = partitionBy(options.partitioner) ?? partitionWithoutWindow(types.key);
     this.#topology.addSink(name, this.#step.name, topic, types, partitionOf);
@@ -383,7 +383,7 @@ export class Stream<Key, Value> {
   }
 
   #joined({ name, key }: Typed<Key, unknown>, side: JoinSide): JoinedStream<Key, Value> {
-    const types = completeTypes(
+    const types = withDefaultTypes(
       { key: key ?? this.#step.key, value: this.#step.value },
       `the ${side} stream of a join`,
       this.#topology,
@@ -420,7 +420,7 @@ export class Stream<Key, Value> {
     if (this.#joinedSource !== undefined && name === undefined)
       return this.#topology.shareSource(repartition.source, this.#joinedSource);
     const known = { key, value: this.#step.value };
-    const types = completeTypes(known, `the topic ${repartition.topic}`, this.#topology);
+    const types = withDefaultTypes(known, `the topic ${repartition.topic}`, this.#topology);
     addRepartition(this.#topology, this.#step.name, repartition, types);
     this.#joinedSource = repartition.source;
     return repartition.source;

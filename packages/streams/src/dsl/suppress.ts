@@ -3,10 +3,10 @@ import { KafkaError } from "@samsa/client";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { windowGraceMs } from "../graph/window-grace.ts";
-import { emittedRows, type Suppression, suppress } from "../operators/suppress.ts";
+import { lastEmittedRows, type Suppression, suppress } from "../operators/suppress.ts";
 import { suppressBuffer } from "../stores/suppress-buffer.ts";
 import type { Windowed } from "../stores/window-store.ts";
-import { completeTypes, type Materialized, type Named } from "./options.ts";
+import { type Materialized, type Named, withDefaultTypes } from "./options.ts";
 import type { TableStep } from "./table.ts";
 
 /** `name` names the step, and `<name>-store` its buffer. */
@@ -48,7 +48,7 @@ export function addSuppression<Key, Value>(
   const name = options.name ?? names.step("KTABLE-SUPPRESS-");
   const store = options.name === undefined ? names.store("KTABLE-SUPPRESS-") : `${options.name}-store`;
   const when = "forMs" in options ? afterTime(options) : afterWindow(topology, table.name);
-  const types = completeTypes(table, `the store ${store}`, topology);
+  const types = withDefaultTypes(table, `the store ${store}`, topology);
   table.enableSendingOldValues(true);
   topology.addStore(store, suppressBuffer(types), options);
   topology.addProcessor(name, [table.name], suppress({ ...when, store, maxRecords, maxBytes }), store);
@@ -56,7 +56,7 @@ export function addSuppression<Key, Value>(
     ...types,
     name,
     enableSendingOldValues: (mustKeep) => table.enableSendingOldValues(mustKeep),
-    rows: () => emittedRows(store, table.rows()),
+    rows: () => lastEmittedRows(store, table.rows()),
   };
 }
 

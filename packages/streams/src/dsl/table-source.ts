@@ -9,7 +9,7 @@ import { materializedRows, versionedRows } from "../operators/tables/table-rows.
 import { tableSource, versionedTableSource } from "../operators/tables/table-source.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import { versionedStore } from "../stores/versioned-store.ts";
-import { completeTypes, type KnownTypes } from "./options.ts";
+import { type KnownTypes, withDefaultTypes } from "./options.ts";
 import type { TableStep } from "./table.ts";
 
 export interface TableSource<Key, Value> extends KnownTypes<Key, Value> {
@@ -33,7 +33,7 @@ export function addTableSource<Key, Value>(
   );
   const keep = (): void => {
     if (isKept) return;
-    const types = completeTypes({ key, value }, `the store ${store}`, topology);
+    const types = withDefaultTypes({ key, value }, `the store ${store}`, topology);
     topology.addStore(store, isVersioned ? versionedStore(types, historyMs) : keyValueStore(types), settings);
     topology.connectStores(name, [store]);
     isKept = true;

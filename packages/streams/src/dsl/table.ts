@@ -6,14 +6,14 @@ import { type TableMapping, tableMap } from "../operators/tables/table-map.ts";
 import { tableRegroup } from "../operators/tables/table-regroup.ts";
 import { mappedRows, materializedRows, type TableRows } from "../operators/tables/table-rows.ts";
 import { tableToStream } from "../operators/tables/table-to-stream.ts";
-import { encoded } from "../records/record-bytes.ts";
+import { serializeOrThrow } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { View } from "../runtime/queries.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import { GroupedTable } from "./aggregations/grouped-table.ts";
 import { addForeignKeyJoin, type ForeignKeyOptions } from "./joins/foreign-key-join.ts";
 import { addTableJoin, type JoinKind } from "./joins/table-join.ts";
-import { completeTypes, type KnownTypes, type Materialized, type Named } from "./options.ts";
+import { type KnownTypes, type Materialized, type Named, withDefaultTypes } from "./options.ts";
 import { Stream } from "./stream.ts";
 import { addSuppression, type SuppressOptions } from "./suppress.ts";
 
@@ -127,7 +127,8 @@ export class Table<Key, Value> {
     { name: given, key, value }: RecordTypes<NewKey, Result> & Named,
   ): GroupedTable<NewKey, Result> {
     const name = this.#topology.names.step("KTABLE-SELECT-", given);
-    const isSameKey = (one: NewKey, other: NewKey): boolean => encoded(key, one).equals(encoded(key, other));
+    const isSameKey = (one: NewKey, other: NewKey): boolean =>
+      serializeOrThrow(key, one).equals(serializeOrThrow(key, other));
     this.#step.enableSendingOldValues(true);
     this.#topology.addProcessor(name, [this.#step.name], tableRegroup({ map, isSameKey }));
     return new GroupedTable(this.#topology, { name, key, value, repartitionName: given });
@@ -186,7 +187,7 @@ export class Table<Key, Value> {
     if (store !== undefined)
       this.#topology.addStore(
         store,
-        keyValueStore(completeTypes(types, `the store ${store}`, this.#topology)),
+        keyValueStore(withDefaultTypes(types, `the store ${store}`, this.#topology)),
         options,
       );
     this.#topology.addProcessor(

@@ -6,7 +6,7 @@
  */
 
 import { type Consumer, type Kafka, KafkaError, type Producer, type ValueType } from "@samsa/client";
-import { checkCall, Deadline, offsetsAt, partitionOfKey, specialTimestamp } from "@samsa/client/internals";
+import { checkCall, Deadline, offsetsForTimestamp, partitionOfKey, specialTimestamp } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
 import { type CommandResponse, decodeCommandResponse } from "./command-response.ts";
 import { commandIdHeader, type DeciderTypes, replyToHeader } from "./decide-commands.ts";
@@ -105,7 +105,7 @@ export class CommandSender<Id, Command, Event> {
       const key = this.#newId();
       const partition = partitionOfKey(Buffer.from(key), found.partitions.length);
       const how = { isReadCommitted: true, deadline };
-      const partitions = await offsetsAt(cluster, [{ topic, partition }], specialTimestamp.latest, how);
+      const partitions = await offsetsForTimestamp(cluster, [{ topic, partition }], specialTimestamp.latest, how);
       void this.#receiveResponses(this.#kafka.consumer({ partitions, value: responseType, onBadRecord: "skip" }));
       return key;
     } catch (error) {

@@ -7,7 +7,7 @@
 import type { ValueType } from "@samsa/client";
 import { synchronous } from "../checks/synchronous.ts";
 import type { CreateOperator } from "../operators/operator.ts";
-import { encoded } from "../records/record-bytes.ts";
+import { serializeOrThrow } from "../records/record-bytes.ts";
 import type { Change, StreamRecord } from "../records/stream-record.ts";
 import type { KeyValueStore } from "../stores/key-value-store.ts";
 import type { WindowStore } from "../stores/window-store.ts";
@@ -49,7 +49,7 @@ export function decideCommands<Id, Command, Event, State>(
         const { key: id, value: command, timestamp } = record;
         if (id === null || command === null) return skip("a command needs a key and a value");
         const commandId = headerOf(record, commandIdHeader);
-        const responseKey = commandId === undefined ? undefined : commandKey(encoded(types.id, id), commandId);
+        const responseKey = commandId === undefined ? undefined : commandKey(serializeOrThrow(types.id, id), commandId);
         let response = responseKey === undefined ? undefined : earlierResponse(responseKey);
         if (response === undefined) {
           response = encodeCommandResponse(execute({ ...record, key: id, value: command }));
@@ -76,7 +76,7 @@ export function decideCommands<Id, Command, Event, State>(
       const outcome = outcomeOf(decider, command, row === null ? synchronous(decider.initial()) : row.value);
       if ("refusal" in outcome) return outcome;
       const { events, state } = outcome;
-      const response: CommandResponse = { events: events.map((event) => encoded(types.event, event)) };
+      const response: CommandResponse = { events: events.map((event) => serializeOrThrow(types.event, event)) };
       if (events.length === 0) return response;
       // Read the state again, because `evolve` may have changed it in place.
       const change: Change<State> = { value: state, old: states.get(id)?.value ?? null };

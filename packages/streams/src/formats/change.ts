@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { checkNoTrailingBytes, readAllButLast } from "./reading.ts";
+import { checkNoTrailingBytes, readUpToSuffix } from "./reading.ts";
 
 /** At least one of the two is set. */
 export interface Change {
@@ -52,10 +52,10 @@ export function decodeChange(bytes: Buffer): Change {
 }
 
 function readValues(reader: Reader, flag: number, bytesBehind: number): Change {
-  if (flag === flags.oldOnly) return { oldValue: readAllButLast(bytesBehind, reader, "oldValue"), newValue: null };
-  if (flag === flags.newOnly) return { oldValue: null, newValue: readAllButLast(bytesBehind, reader, "newValue") };
+  if (flag === flags.oldOnly) return { oldValue: readUpToSuffix(bytesBehind, reader, "oldValue"), newValue: null };
+  if (flag === flags.newOnly) return { oldValue: null, newValue: readUpToSuffix(bytesBehind, reader, "newValue") };
   const newValue = reader.view(fromZigzag(reader.uvarint("newValue")), "newValue");
-  return { oldValue: readAllButLast(bytesBehind, reader, "oldValue"), newValue };
+  return { oldValue: readUpToSuffix(bytesBehind, reader, "oldValue"), newValue };
 }
 
 /** Kafka writes the length as a signed number in zigzag encoding. */

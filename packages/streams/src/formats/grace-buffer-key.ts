@@ -3,7 +3,7 @@
  * `TimeFirstWindowKeySchema`): the timestamp, the key, and a sequence number that distinguishes equal ones.
  */
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { readAllButLast, readInt64 } from "./reading.ts";
+import { readInt64, readUpToSuffix } from "./reading.ts";
 
 export interface GraceBufferKey {
   readonly timestamp: number;
@@ -31,7 +31,7 @@ export function decodeGraceBufferKey(bytes: Buffer): GraceBufferKey {
   if (order !== timeFirst) throw new ProtocolError("order", `${order} is not supported by this store`);
   return {
     timestamp: readInt64(reader, "timestamp"),
-    key: readAllButLast(sequenceBytes, reader, "key"),
+    key: readUpToSuffix(sequenceBytes, reader, "key"),
     sequence: reader.int32("sequence"),
   };
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { murmur3 } from "./murmur3.ts";
-import { Word64 } from "./word64.ts";
+import { MutableUint64 } from "./mutable-uint64.ts";
 
 /** Kafka's hashes, by the number of bytes hashed. Byte i is 255 - 37i, so that many have the highest bit set. */
 const kafkas = {
@@ -28,7 +28,7 @@ test("murmur3 returns Kafka's hash for inputs of each length", () => {
   }
 });
 
-function unsigned(word: Word64): bigint {
+function unsigned(word: MutableUint64): bigint {
   return BigInt.asUintN(64, (BigInt(word.high) << 32n) | BigInt(word.low >>> 0));
 }
 
@@ -36,9 +36,9 @@ test("Word64 adds, multiplies and rotates like a 64-bit integer", () => {
   const word = fc.record({ high: fc.integer(), low: fc.integer() });
   fc.assert(
     fc.property(word, word, fc.integer({ min: 1, max: 31 }), (a, b, bits) => {
-      const [first, second] = [unsigned(new Word64(a.high, a.low)), unsigned(new Word64(b.high, b.low))];
-      const result = (change: (changed: Word64) => void): bigint => {
-        const changed = new Word64(a.high, a.low);
+      const [first, second] = [unsigned(new MutableUint64(a.high, a.low)), unsigned(new MutableUint64(b.high, b.low))];
+      const result = (change: (changed: MutableUint64) => void): bigint => {
+        const changed = new MutableUint64(a.high, a.low);
         change(changed);
         return unsigned(changed);
       };

@@ -2,7 +2,7 @@
  * MurmurHash3 with 128 bits, the 64-bit variant (Kafka's `Murmur3.hash128`). A foreign-key join identifies left values
  * by this hash, so that it can ignore responses for an earlier value.
  */
-import { Word64 } from "./word64.ts";
+import { MutableUint64 } from "./mutable-uint64.ts";
 
 /** Kafka's seed. Both sides of a join must use the same. */
 const seed = 104729;
@@ -11,9 +11,9 @@ export const hashBytes = 16;
 
 /** Returns the 16 bytes as they are in subscriptions and responses. */
 export function murmur3(bytes: Buffer): Buffer {
-  const first = new Word64(0, seed);
-  const second = new Word64(0, seed);
-  const part = new Word64(0, 0);
+  const first = new MutableUint64(0, seed);
+  const second = new MutableUint64(0, seed);
+  const part = new MutableUint64(0, 0);
   const wholeBytes = bytes.length - (bytes.length % blockBytes);
   for (let at = 0; at < wholeBytes; at += blockBytes) {
     mixFirst(first, part, bytes, at);
@@ -36,7 +36,7 @@ export function murmur3(bytes: Buffer): Buffer {
   return finish(first, second, bytes.length);
 }
 
-function mixFirst(first: Word64, part: Word64, bytes: Buffer, at: number): void {
+function mixFirst(first: MutableUint64, part: MutableUint64, bytes: Buffer, at: number): void {
   part.low = bytes.readInt32LE(at);
   part.high = bytes.readInt32LE(at + 4);
   part.multiply(0x87c37b91, 0x114253d5);
@@ -45,7 +45,7 @@ function mixFirst(first: Word64, part: Word64, bytes: Buffer, at: number): void 
   first.xor(part.high, part.low);
 }
 
-function mixSecond(second: Word64, part: Word64, bytes: Buffer, at: number): void {
+function mixSecond(second: MutableUint64, part: MutableUint64, bytes: Buffer, at: number): void {
   part.low = bytes.readInt32LE(at + 8);
   part.high = bytes.readInt32LE(at + 12);
   part.multiply(0x4cf5ad43, 0x2745937f);
@@ -55,7 +55,7 @@ function mixSecond(second: Word64, part: Word64, bytes: Buffer, at: number): voi
   second.xor(part.high, part.low);
 }
 
-function finish(first: Word64, second: Word64, length: number): Buffer {
+function finish(first: MutableUint64, second: MutableUint64, length: number): Buffer {
   first.xor(0, length);
   second.xor(0, length);
   first.add(second.high, second.low);
@@ -75,7 +75,7 @@ function finish(first: Word64, second: Word64, length: number): Buffer {
 /**
  * The final mixing step: each bit affects all others. `>>> 1` of the high half equals a shift of the whole word by 33.
  */
-function spread(word: Word64): void {
+function spread(word: MutableUint64): void {
   word.xor(0, word.high >>> 1);
   word.multiply(0xff51afd7, 0xed558ccd);
   word.xor(0, word.high >>> 1);

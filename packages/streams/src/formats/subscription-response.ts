@@ -5,8 +5,8 @@
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
 import { hashBytes } from "./murmur3.ts";
-import { readAllButLast } from "./reading.ts";
-import { withoutHash } from "./subscription.ts";
+import { readUpToSuffix } from "./reading.ts";
+import { noHashFlag } from "./subscription.ts";
 
 export interface SubscriptionResponse {
   /** The hash from the subscription. */
@@ -18,7 +18,7 @@ export interface SubscriptionResponse {
 export function encodeSubscriptionResponse({ hash, foreignValue }: SubscriptionResponse): Buffer {
   assert(hash === null || hash.length === hashBytes);
   const writer = new Writer(1 + hashBytes + (foreignValue?.length ?? 0));
-  writer.raw(Buffer.of(hash === null ? withoutHash : 0));
+  writer.raw(Buffer.of(hash === null ? noHashFlag : 0));
   if (hash !== null) writer.raw(hash);
   if (foreignValue !== null) writer.raw(foreignValue);
   return writer.toBuffer();
@@ -27,7 +27,7 @@ export function encodeSubscriptionResponse({ hash, foreignValue }: SubscriptionR
 export function decodeSubscriptionResponse(bytes: Buffer): SubscriptionResponse {
   const reader = new Reader(bytes);
   const first = reader.int8("version") & 0xff;
-  if ((first & ~withoutHash) !== 0) throw new ProtocolError("version", `${first & ~withoutHash} is unknown`);
+  if ((first & ~noHashFlag) !== 0) throw new ProtocolError("version", `${first & ~noHashFlag} is unknown`);
   const hash = first === 0 ? reader.view(hashBytes, "hash") : null;
-  return { hash, foreignValue: reader.remaining === 0 ? null : readAllButLast(0, reader, "foreignValue") };
+  return { hash, foreignValue: reader.remaining === 0 ? null : readUpToSuffix(0, reader, "foreignValue") };
 }

@@ -6,7 +6,7 @@
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
 import { hashBytes } from "./murmur3.ts";
-import { readAllButLast } from "./reading.ts";
+import { readUpToSuffix } from "./reading.ts";
 
 /** Kafka's names, in the order of their codes. */
 const instructions = [
@@ -30,14 +30,14 @@ export interface Subscription {
   readonly primaryPartition: number | null;
 }
 
-export const withoutHash = 0x80;
+export const noHashFlag = 0x80;
 const partitionBytes = 4;
 
 export function encodeSubscription({ instruction, hash, primaryKey, primaryPartition }: Subscription): Buffer {
   assert(hash === null || hash.length === hashBytes);
   const writer = new Writer(2 + hashBytes + primaryKey.length + partitionBytes);
   const version = primaryPartition === null ? 0 : 1;
-  writer.raw(Buffer.of(hash === null ? version | withoutHash : version, instructions.indexOf(instruction)));
+  writer.raw(Buffer.of(hash === null ? version | noHashFlag : version, instructions.indexOf(instruction)));
   if (hash !== null) writer.raw(hash);
   writer.raw(primaryKey);
   if (primaryPartition !== null) writer.int32(primaryPartition, "primaryPartition");
@@ -47,13 +47,13 @@ export function encodeSubscription({ instruction, hash, primaryKey, primaryParti
 export function decodeSubscription(bytes: Buffer): Subscription {
   const reader = new Reader(bytes);
   const first = reader.int8("version");
-  const version = first & ~withoutHash & 0xff;
+  const version = first & ~noHashFlag & 0xff;
   if (version > 1) throw new ProtocolError("version", `${version} is unknown`);
   const number = reader.int8("instruction");
   const instruction = instructions[number];
   if (instruction === undefined) throw new ProtocolError("instruction", `${number} is unknown`);
-  const hash = (first & withoutHash) === 0 ? reader.view(hashBytes, "hash") : null;
-  const primaryKey = readAllButLast(version === 0 ? 0 : partitionBytes, reader, "primaryKey");
+  const hash = (first & noHashFlag) === 0 ? reader.view(hashBytes, "hash") : null;
+  const primaryKey = readUpToSuffix(version === 0 ? 0 : partitionBytes, reader, "primaryKey");
   const primaryPartition = version === 0 ? null : reader.int32("primaryPartition");
   return { instruction, hash, primaryKey, primaryPartition };
 }

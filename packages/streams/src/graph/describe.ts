@@ -1,7 +1,7 @@
 /** Returns exactly the text of `Topology.describe()` in Kafka Streams, because people compare it and tools draw it. */
 import { inHashOrder } from "../java-order/hash-order.ts";
 import { TreeSet } from "../java-order/tree-set.ts";
-import { generatesTasks, subTopologiesOf } from "./sub-topologies.ts";
+import { hasTasks, subTopologiesOf } from "./sub-topologies.ts";
 import { parentsOf, type Step, type TopicNameExtractor } from "./topology.ts";
 
 interface Node {
@@ -15,7 +15,7 @@ interface Node {
 export function describe(steps: readonly Step[]): string {
   const parts = subTopologiesOf(steps).map((group, number) => {
     const lines = nodesOf(group).map((node) => `    ${describeNode(node)}\n`);
-    return generatesTasks(group)
+    return hasTasks(group)
       ? `  Sub-topology: ${number}\n${lines.join("")}\n`
       : `  Sub-topology: ${number} for global store (will not generate tasks)\n${lines.join("")}`;
   });

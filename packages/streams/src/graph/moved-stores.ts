@@ -9,7 +9,7 @@ import type { Topology } from "./topology.ts";
 const generatedName = /^(.*STATE-STORE-)(\d{10})$/;
 
 /** `topics` has all existing topics. Throws KafkaError BAD_OPTION with the names to set. */
-export function checkMovedStores(topology: Topology, applicationId: string, topics: ReadonlySet<string>): void {
+export function checkStoresNotRenumbered(topology: Topology, applicationId: string, topics: ReadonlySet<string>): void {
   const moved = [...topology.stores.keys()].flatMap((store) => {
     const [, prefix] = generatedName.exec(store) ?? [];
     if (prefix === undefined || topics.has(changelogTopic(applicationId, store))) return [];

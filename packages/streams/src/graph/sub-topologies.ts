@@ -20,7 +20,7 @@ export function subTopologiesOf(steps: readonly Step[]): Step[][] {
 }
 
 /** Returns false for a global table, which has no tasks. */
-export function generatesTasks(steps: readonly Step[]): boolean {
+export function hasTasks(steps: readonly Step[]): boolean {
   return steps.some((step) => step.kind !== "global");
 }
 

@@ -20,14 +20,14 @@ export function taskName({ subtopologyId, partition }: AssignedTask): string {
 type TaskList = readonly { readonly subtopologyId: string; readonly partitions: readonly number[] }[];
 
 /** Tasks as the group's messages list them. */
-export interface ListedTasks {
+export interface TaskIdLists {
   readonly activeTasks: TaskList | null;
   readonly standbyTasks: TaskList | null;
   readonly warmupTasks: TaskList | null;
 }
 
 /** Warm-up tasks are treated as standby tasks, because both copy the stores. */
-export function tasksOf({ activeTasks, standbyTasks, warmupTasks }: ListedTasks): readonly AssignedTask[] {
+export function tasksOf({ activeTasks, standbyTasks, warmupTasks }: TaskIdLists): readonly AssignedTask[] {
   const withRole = (role: TaskRole, tasks: TaskList | null): AssignedTask[] =>
     (tasks ?? []).flatMap(({ subtopologyId, partitions }) =>
       partitions.map((partition) => ({ subtopologyId, partition, role })),

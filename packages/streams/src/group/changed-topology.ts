@@ -32,7 +32,7 @@ interface AdoptOptions {
 }
 
 /** Rejects with BAD_OPTION if instances with another topology are running. */
-export async function adoptTopology(
+export async function updateGroupTopology(
   kafka: Kafka,
   groupId: string,
   graph: readonly StreamsGroupHeartbeatRequestSubtopology[],

@@ -7,7 +7,7 @@ import {
   type StreamsGroupDescribeResponseDescribedGroup,
   streamsGroupDescribeResponse,
 } from "@samsa/protocol/messages/streams-group-describe-response";
-import { type AssignedTask, type ListedTasks, tasksOf } from "./assigned-task.ts";
+import { type AssignedTask, type TaskIdLists, tasksOf } from "./assigned-task.ts";
 
 const api = { request: streamsGroupDescribeRequest, response: streamsGroupDescribeResponse };
 
@@ -46,7 +46,7 @@ export async function targetTasks(
 ): Promise<readonly AssignedTask[] | undefined> {
   const group = await describeGroup(kafka, groupId, deadline);
   if (group === undefined || group.assignmentEpoch < group.groupEpoch) return undefined;
-  const target: ListedTasks | undefined = group.members.find(
+  const target: TaskIdLists | undefined = group.members.find(
     (member) => member.memberId === memberId,
   )?.targetAssignment;
   return target && tasksOf(target);

@@ -5,7 +5,7 @@
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { coPartitionGroups } from "../graph/co-partitioning.ts";
 import { type InternalTopic, internalTopicsOf, topicFor } from "../graph/internal-topics.ts";
-import { generatesTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
+import { hasTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
 import type { Step, Topology } from "../graph/topology.ts";
 
 /** Stands for the default of the group or the broker. */
@@ -20,9 +20,7 @@ export function heartbeatTopology(
   applicationId: string,
 ): StreamsGroupHeartbeatRequestSubtopology[] {
   return subTopologiesOf(topology.steps)
-    .flatMap((steps, number) =>
-      generatesTasks(steps) ? [subtopology(topology, applicationId, steps, String(number))] : [],
-    )
+    .flatMap((steps, number) => (hasTasks(steps) ? [subtopology(topology, applicationId, steps, String(number))] : []))
     .sort((one, other) => (one.subtopologyId < other.subtopologyId ? -1 : 1));
 }
 

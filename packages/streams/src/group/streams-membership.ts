@@ -3,7 +3,7 @@
  * partitions.
  */
 import { KafkaError } from "@samsa/client";
-import { type Cluster, type Deadline, EpochMembership, type MemberState } from "@samsa/client/internals";
+import { type Cluster, type Deadline, HeartbeatMembership, type MemberState } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import {
@@ -55,7 +55,7 @@ export interface StreamsMembershipOptions {
   readonly mustStopAll: () => boolean;
 }
 
-export function streamsMembership(options: StreamsMembershipOptions): EpochMembership<AssignedTask> {
+export function streamsMembership(options: StreamsMembershipOptions): HeartbeatMembership<AssignedTask> {
   const { cluster, logger, applicationId: groupId, heartbeatReceived } = options;
   let statuses: readonly GroupStatus[] = [];
   let hasTasks = false;
@@ -63,7 +63,7 @@ export function streamsMembership(options: StreamsMembershipOptions): EpochMembe
   let hurriedResponses = 0;
   let isWaitingForClassicMembers = false;
   let wasGraphRefused = false;
-  return new EpochMembership({
+  return new HeartbeatMembership({
     cluster,
     logger,
     groupId,

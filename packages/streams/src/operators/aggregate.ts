@@ -14,17 +14,19 @@ export interface Aggregation<Key, Value, Total> {
 /** An aggregation whose store is chosen later. */
 export type Aggregator<Key, Value, Total> = Omit<Aggregation<Key, Value, Total>, "store">;
 
-export const counting: Aggregator<unknown, unknown, number> = {
+export const countAggregator: Aggregator<unknown, unknown, number> = {
   initial: () => 0,
   add: (count) => (count ?? 0) + 1,
 };
 
 /** The first value is the initial total. */
-export function reducing<Value>(combine: (total: Value, value: Value) => Value): Aggregator<unknown, Value, Value> {
+export function reduceAggregator<Value>(
+  combine: (total: Value, value: Value) => Value,
+): Aggregator<unknown, Value, Value> {
   return { initial: () => null, add: (total, next) => (total === null ? next : synchronous(combine(total, next))) };
 }
 
-export function adding<Key, Value, Total>(
+export function customAggregator<Key, Value, Total>(
   initial: () => Total,
   add: (total: Total, value: Value, key: Key) => Total,
 ): Aggregator<Key, Value, Total> {

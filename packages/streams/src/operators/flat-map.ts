@@ -1,15 +1,15 @@
 /** Forwards any number of results for each record. They are taken one by one, so a generator's need not fit into memory. */
 import { synchronousItems } from "../checks/synchronous.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
-import { BlockingCalls } from "./blocking-calls.ts";
 import type { CreateOperator } from "./operator.ts";
+import { SuspendedStepCalls } from "./suspended-step-calls.ts";
 
 export function flatMap<Key, Value, Item>(
   map: (value: Value, key: Key) => Iterable<Item>,
   resultOf: (record: StreamRecord<Key, Value>, item: Item) => StreamRecord,
 ): CreateOperator<Key, Value> {
   return (context) => {
-    const calls = new BlockingCalls(context);
+    const calls = new SuspendedStepCalls(context);
     const forwardAll = (record: StreamRecord<Key, Value>, items: Iterator<Item>): void => {
       for (let next = items.next(); next.done !== true; next = items.next()) {
         try {

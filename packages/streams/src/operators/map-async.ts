@@ -1,8 +1,8 @@
 /** Maps the values of a stream with an asynchronous function, such as a call of another service. */
 import type { ValueType } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
-import { encoded } from "../records/record-bytes.ts";
-import { KeyedCalls } from "./keyed-calls.ts";
+import { serializeOrThrow } from "../records/record-bytes.ts";
+import { KeyOrderedCalls } from "./key-ordered-calls.ts";
 import type { CreateOperator } from "./operator.ts";
 
 export interface AsyncMapping<Key, Value, Result> {
@@ -26,14 +26,14 @@ export function mapAsync<Key, Value, Result>({
 }: AsyncMapping<Key, Value, Result>): CreateOperator<Key, Value> {
   return ({ forward, hold, clock, callMsMax }) => {
     const limit = timeoutMs > callMsMax ? "transactionTimeoutMs" : "timeoutMs";
-    const calls = new KeyedCalls(concurrency);
+    const calls = new KeyOrderedCalls(concurrency);
     return {
       get isFull() {
         return calls.count >= takenPerCall * concurrency;
       },
       process(record) {
         const { key, value } = record;
-        const id = key === null ? null : encoded(keyType, key).toString("latin1");
+        const id = key === null ? null : serializeOrThrow(keyType, key).toString("latin1");
         const resume = hold();
         calls.add(id, async (controller) => {
           const { signal } = controller;

@@ -80,7 +80,7 @@ export interface OperatorContext {
 }
 
 /** The error of a start that ended asynchronously. Like an error of `start`, it cannot be skipped. */
-export class StartFailure extends Error {}
+export class OperatorStartError extends Error {}
 
 /** Creates the operator of a step. Each task has its own operators. */
 export type CreateOperator<Key = unknown, Value = unknown> = (context: OperatorContext) => Operator<Key, Value>;

@@ -5,8 +5,14 @@ import type { HeaderToWrite } from "@samsa/protocol/records";
 import { synchronous } from "../checks/synchronous.ts";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
-import { type CreateOperator, type OperatorContext, type Origin, StartFailure, type TimerOptions } from "./operator.ts";
-import { type ForwardedRecord, ProcessorCalls } from "./processor-calls.ts";
+import {
+  type CreateOperator,
+  type OperatorContext,
+  OperatorStartError,
+  type Origin,
+  type TimerOptions,
+} from "./operator.ts";
+import { type ForwardedRecord, ProcessorCallQueue } from "./processor-call-queue.ts";
 
 /**
  * Processes the records of one task. Each task has its own processor, so it may keep state in its fields. If `init`,
@@ -75,7 +81,7 @@ export function runProcessor<Key, Value, Out extends ForwardedRecord>(
       "each task needs its own processor, but the function returned the same one again",
     );
   return (context) => {
-    const calls = new ProcessorCalls(context);
+    const calls = new ProcessorCallQueue(context);
     const processor = synchronous(create());
     const own = processorContext<Out>(context, stores, calls);
     return {
@@ -97,13 +103,13 @@ export function runProcessor<Key, Value, Out extends ForwardedRecord>(
 }
 
 function failStart(cause: unknown): never {
-  throw new StartFailure("init failed", { cause });
+  throw new OperatorStartError("init failed", { cause });
 }
 
 function processorContext<Out extends ForwardedRecord>(
   context: OperatorContext,
   stores: readonly StoreHandle<unknown>[],
-  calls: ProcessorCalls,
+  calls: ProcessorCallQueue,
 ): ProcessorContext<Out> {
   return {
     partition: context.partition,

@@ -3,7 +3,7 @@
 import type { Change } from "../records/stream-record.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { Aggregation } from "./aggregate.ts";
-import { ObservedTime } from "./observed-time.ts";
+import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { CreateOperator } from "./operator.ts";
 import { sessionRows } from "./tables/table-rows.ts";
 import { type Emit, windowOutput } from "./window-output.ts";
@@ -31,7 +31,7 @@ export function sessionAggregate<Key, Value, Total>(
     const { skip, store } = context;
     const totals = store<WindowStore<Key, Total>>(storeName);
     const output = windowOutput(emit, context, { store: storeName, rows: sessionRows(storeName), includesEnd: true });
-    const observed = new ObservedTime(context, storeName);
+    const observed = new ObservedStreamTime(context, storeName);
     /** Sessions are emitted with their end as the timestamp, without the headers of the record. */
     const emitTotal = (key: Windowed<Key>, change: Change<Total>, isNew: boolean): void =>
       output.update({ key, value: change, timestamp: key.endMs, headers: [] }, isNew);

@@ -8,7 +8,7 @@ import type { Change, StreamRecord } from "../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { Aggregation } from "./aggregate.ts";
-import { ObservedTime } from "./observed-time.ts";
+import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { CreateOperator, Operator, OperatorContext } from "./operator.ts";
 import { windowRows } from "./tables/table-rows.ts";
 import { type Emit, type WindowOutput, windowOutput } from "./window-output.ts";
@@ -38,7 +38,7 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
   readonly #context: OperatorContext;
   readonly #aggregates: WindowStore<Key, Total>;
   readonly #output: WindowOutput<Key, Total>;
-  readonly #observed: ObservedTime;
+  readonly #observed: ObservedStreamTime;
 
   constructor(
     windows: SlidingWindows,
@@ -51,7 +51,7 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
     this.#context = context;
     this.#aggregates = context.store(aggregation.store);
     this.#output = output;
-    this.#observed = new ObservedTime(context, aggregation.store);
+    this.#observed = new ObservedStreamTime(context, aggregation.store);
   }
 
   start(): void {

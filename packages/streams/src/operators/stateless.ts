@@ -1,8 +1,8 @@
 /** Steps of a stream without state. */
 import { isPromise, synchronous } from "../checks/synchronous.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
-import { BlockingCalls } from "./blocking-calls.ts";
 import type { CreateOperator } from "./operator.ts";
+import { SuspendedStepCalls } from "./suspended-step-calls.ts";
 
 export function filter<Key, Value>(test: (value: Value, key: Key) => boolean): CreateOperator<Key, Value> {
   return ({ forward }) => ({
@@ -33,12 +33,12 @@ export function mapEntries<Key, Value>(
 ): CreateOperator<Key, Value> {
   return ({ forward }) => ({
     process(record) {
-      forward(withEntry(record, synchronous(map(record.value, record.key))));
+      forward(withKeyAndValue(record, synchronous(map(record.value, record.key))));
     },
   });
 }
 
-export function withEntry(record: StreamRecord, [key, value]: readonly [unknown, unknown]): StreamRecord {
+export function withKeyAndValue(record: StreamRecord, [key, value]: readonly [unknown, unknown]): StreamRecord {
   return { ...record, key: synchronous(key), value: synchronous(value) };
 }
 
@@ -49,7 +49,7 @@ export function withValue(record: StreamRecord, value: unknown): StreamRecord {
 /** Forwards the record when `look` has ended. `forEach` is the same step without children. */
 export function peek<Key, Value>(look: (value: Value, key: Key) => unknown): CreateOperator<Key, Value> {
   return (context) => {
-    const calls = new BlockingCalls(context);
+    const calls = new SuspendedStepCalls(context);
     const process = (record: StreamRecord<Key, Value>): void => {
       const result = look(record.value, record.key);
       if (isPromise(result)) calls.wait(calls.limited(result), () => context.forward(record));

@@ -2,9 +2,9 @@
 import { KafkaError } from "@samsa/client";
 import type { Change, StreamRecord } from "../records/stream-record.ts";
 import type { SuppressBuffer, SuppressedChange } from "../stores/suppress-buffer.ts";
-import { ObservedTime } from "./observed-time.ts";
+import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { CreateOperator, Origin } from "./operator.ts";
-import type { FindRow, TableRows } from "./tables/table-rows.ts";
+import type { RowLookup, TableRows } from "./tables/table-rows.ts";
 
 export interface Suppression<Key> {
   readonly store: string;
@@ -25,7 +25,7 @@ export function suppress<Key, Value>(suppression: Suppression<Key>): CreateOpera
   const { timeOf, delayMs, emitsDeletions, maxRecords, maxBytes, whenFull } = suppression;
   return (context) => {
     const held = context.store<SuppressBuffer<Key, Value>>(suppression.store);
-    const observed = new ObservedTime(context, suppression.store);
+    const observed = new ObservedStreamTime(context, suppression.store);
     const isOver = (): boolean => held.count > maxRecords || held.bytes > maxBytes;
     const emit = ({ key, change, context: { timestamp, headers, ...origin } }: SuppressedChange<Key, Value>): void => {
       if (change.value === null && !emitsDeletions) return;
@@ -56,10 +56,10 @@ export function suppress<Key, Value>(suppression: Suppression<Key>): CreateOpera
 }
 
 /** The rows as last emitted, without the buffered changes. */
-export function emittedRows<Key, Value>(storeName: string, rows: TableRows<Key, Value>): TableRows<Key, Value> {
+export function lastEmittedRows<Key, Value>(storeName: string, rows: TableRows<Key, Value>): TableRows<Key, Value> {
   return {
     stores: [storeName, ...rows.stores],
-    open(context): FindRow<Key, Value> {
+    open(context): RowLookup<Key, Value> {
       const held = context.store<SuppressBuffer<Key, Value>>(storeName);
       const find = rows.open(context);
       return (key) => {

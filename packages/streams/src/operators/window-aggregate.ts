@@ -3,7 +3,7 @@
 import type { Change } from "../records/stream-record.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { Aggregation } from "./aggregate.ts";
-import { ObservedTime } from "./observed-time.ts";
+import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { CreateOperator } from "./operator.ts";
 import { windowRows } from "./tables/table-rows.ts";
 import { type Emit, windowOutput } from "./window-output.ts";
@@ -31,7 +31,7 @@ export function windowAggregate<Key, Value, Total>(
     const totals = store<WindowStore<Key, Total>>(aggregation.store);
     const rows = windowRows<Key, Total>(aggregation.store);
     const output = windowOutput(emit, context, { store: aggregation.store, rows, includesEnd: false });
-    const observed = new ObservedTime(context, aggregation.store);
+    const observed = new ObservedStreamTime(context, aggregation.store);
     return {
       start: () => output.start(),
       // A record with a null value counts here, unlike in totals without windows. Kafka Streams does the same.

@@ -1,10 +1,10 @@
 /** Decides when the totals of windows are emitted. */
 import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { Change, StreamRecord } from "../records/stream-record.ts";
-import { isEarlier, type TimedKey } from "../stores/timed-key.ts";
+import { isEarlier, type TimestampedKey } from "../stores/timed-key.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { OperatorContext } from "./operator.ts";
-import type { FindRow, TableRows } from "./tables/table-rows.ts";
+import type { RowLookup, TableRows } from "./tables/table-rows.ts";
 
 /** `update` emits a total after each record, `close` only once, when the window closes. */
 export type Emit = "update" | "close";
@@ -33,7 +33,7 @@ export function windowOutput<Key, Total>(
   return { start() {}, close() {}, update: (record) => context.forward(record) };
 }
 
-interface OpenWindow<Key> extends TimedKey {
+interface OpenWindow<Key> extends TimestampedKey {
   readonly window: Windowed<Key>;
 }
 
@@ -46,7 +46,7 @@ class ClosingWindows<Key, Total> implements WindowOutput<Key, Total> {
   readonly #context: OperatorContext;
   readonly #windows: StoredWindows<Key, Total>;
   readonly #store: WindowStore<Key, Total>;
-  readonly #find: FindRow<Windowed<Key>, Total>;
+  readonly #find: RowLookup<Windowed<Key>, Total>;
   readonly #open = new PriorityQueue<OpenWindow<Key>>(isEarlier);
 
   constructor(context: OperatorContext, windows: StoredWindows<Key, Total>) {

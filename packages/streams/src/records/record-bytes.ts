@@ -10,14 +10,14 @@ import { synchronous } from "../checks/synchronous.ts";
 /** Throws KafkaError BAD_VALUE. `what` returns the name of the key or value for the message. */
 export function toBytes<Value>(type: ValueType<Value>, value: Value, what: () => string): Buffer {
   try {
-    return encoded(type, value);
+    return serializeOrThrow(type, value);
   } catch (cause) {
     throw new KafkaError("BAD_VALUE", `${what()} cannot be serialized: ${reasonOf(cause)}`, { cause });
   }
 }
 
 /** Like `toBytes`, but throws the original error of the type. */
-export function encoded<Value>(type: ValueType<Value>, value: Value): Buffer {
+export function serializeOrThrow<Value>(type: ValueType<Value>, value: Value): Buffer {
   const result = synchronous(type.encode(synchronous(value)));
   if (typeof result === "string") return Buffer.from(result);
   if (Buffer.isBuffer(result)) return result;

@@ -3,7 +3,7 @@
  * starts, and then new records as they arrive.
  */
 
-import { originOf, prepareRecord } from "@samsa/client/internals";
+import { prepareRecord, recordOriginOf } from "@samsa/client/internals";
 import type { GlobalSource, Topology } from "../graph/topology.ts";
 import { fromBytes } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
@@ -54,9 +54,9 @@ export class GlobalTables {
     if (table === undefined) throw new Error(`no global table reads the topic ${topic}`);
     if (key === null) return;
     const { types, store } = table;
-    const ofKey = originOf(types.key as never, "key", { headers });
+    const ofKey = recordOriginOf(types.key as never, "key", { headers });
     const rowKey = fromBytes(types.key, key, () => `a key of the topic ${topic}`, ofKey);
-    const ofValue = originOf(types.value as never, "value", { headers });
+    const ofValue = recordOriginOf(types.value as never, "value", { headers });
     const row = value === null ? null : fromBytes(types.value, value, () => `a value of the topic ${topic}`, ofValue);
     store.put(rowKey, row, timestamp);
   }

@@ -4,7 +4,7 @@ import { changelogTopic } from "../graph/internal-topics.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
 import type { Rows } from "../stores/rows.ts";
-import type { StoreDefinition, WriteChange } from "../stores/store-definition.ts";
+import type { ChangelogWriter, StoreDefinition } from "../stores/store-definition.ts";
 import type { GlobalTables } from "./global-tables.ts";
 
 export interface TaskStoresContext {
@@ -47,7 +47,7 @@ export class TaskStores {
     if (definition === undefined) throw new Error(`the topology has no store ${name}`);
     const { applicationId, partition, send, openRows } = this.#context;
     const topic = changelogTopic(applicationId, name);
-    const writeChange: WriteChange = (key, value, timestamp, headers = []) => {
+    const writeChange: ChangelogWriter = (key, value, timestamp, headers = []) => {
       if (this.#isClosed) throw new KafkaError("CLOSED", `the task of the store ${name} is closed`);
       if (definition.changelog === false) return;
       send({ topic, partition, key, value, timestamp, headers }, `the store ${name}`, this.#task.record);

@@ -15,14 +15,14 @@ import type { TimerOptions } from "../operators/operator.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 import { PartitionQueues } from "./partition-queues.ts";
-import { PendingWork } from "./pending-work.ts";
+import { PendingAsyncCalls } from "./pending-async-calls.ts";
 import { Progress, type TopicProgress } from "./progress.ts";
-import { RecordTimes } from "./record-times.ts";
+import { RecordTimestampExtractor } from "./record-timestamp-extractor.ts";
 import { StepError } from "./step-error.ts";
-import { type StepsContext, TaskSteps } from "./task-steps.ts";
+import { type TaskStepsContext, TaskTopology } from "./task-topology.ts";
 import { Timers } from "./timers.ts";
 
-export interface TaskContext extends StepsContext {
+export interface TaskContext extends TaskStepsContext {
   /** Called when an asynchronous step has ended, so that `processNext` has something to do again. */
   readonly wake: () => void;
   /** How far ahead of the clock a timestamp may be without a warning; undefined if the clock is that of a test. */
@@ -33,18 +33,18 @@ export class Task {
   /** Committed with the offsets, and restored before the first record. */
   readonly processorTimesMs: Map<string, number> = new Map();
   readonly #context: TaskContext;
-  readonly #steps: TaskSteps;
+  readonly #steps: TaskTopology;
   readonly #queues = new PartitionQueues();
   /** The function that processes the records of each topic. */
   readonly #sources = new Map<string, (record: TopicRecord) => void>();
   /** Extracts timestamps for the topics with an extractor of the application. */
-  readonly #times = new Map<string, RecordTimes>();
+  readonly #times = new Map<string, RecordTimestampExtractor>();
   /** The types of the topics whose records may need something before they can be read, such as a schema. */
   readonly #preparing = new Map<string, RecordTypes>();
   readonly #progress: Progress;
   readonly #streamTimers = new Timers();
   readonly #clockTimers = new Timers();
-  readonly #pendingWork = new PendingWork();
+  readonly #pendingWork = new PendingAsyncCalls();
   /** The current record. */
   #record: TopicRecord | undefined;
   #streamTimeMs = -1;
@@ -58,7 +58,7 @@ export class Task {
   constructor(topology: Topology, steps: readonly Step[], context: TaskContext) {
     const task = this;
     this.#context = context;
-    this.#steps = new TaskSteps(topology, steps, context, {
+    this.#steps = new TaskTopology(topology, steps, context, {
       get record() {
         return task.#record;
       },
@@ -80,7 +80,8 @@ export class Task {
         this.#sources.set(topic, timeOf === undefined ? process : this.#timedProcess(step.name, process));
         const types = this.#steps.typesOf(step.name);
         if ((types.key.prepare ?? types.value.prepare) !== undefined) this.#preparing.set(topic, types);
-        if (timeOf !== undefined) this.#times.set(topic, new RecordTimes(timeOf, this.#steps.typesOf(step.name)));
+        if (timeOf !== undefined)
+          this.#times.set(topic, new RecordTimestampExtractor(timeOf, this.#steps.typesOf(step.name)));
       }
     }
     this.#progress = new Progress(this.#sources.keys());

@@ -5,20 +5,20 @@
 import { murmur3 } from "../formats/index.ts";
 
 /** Keys up to this length are stored completely. */
-export const wholeKeyBytesMax = 1900;
+export const unhashedKeyBytesMax = 1900;
 const hashBytes = 16;
-const longKeyBytes = 1 + wholeKeyBytesMax + hashBytes;
+const longKeyBytes = 1 + unhashedKeyBytesMax + hashBytes;
 const lengthBytes = 4;
 /** All stored keys are between these two. */
 const beforeAll = Buffer.from([0]);
 const behindAll = Buffer.from([1]);
 
 export function diskKey(key: Buffer): Buffer {
-  const isWhole = key.length <= wholeKeyBytesMax;
+  const isWhole = key.length <= unhashedKeyBytesMax;
   const bytes = Buffer.allocUnsafe(isWhole ? 1 + key.length : longKeyBytes);
   bytes[0] = 0;
-  key.copy(bytes, 1, 0, wholeKeyBytesMax);
-  if (!isWhole) murmur3(key).copy(bytes, 1 + wholeKeyBytesMax);
+  key.copy(bytes, 1, 0, unhashedKeyBytesMax);
+  if (!isWhole) murmur3(key).copy(bytes, 1 + unhashedKeyBytesMax);
   return bytes;
 }
 
@@ -28,20 +28,20 @@ export function isLongKey(key: Buffer): boolean {
 
 /** Whether two long keys have the same beginning. The order of such keys on disk is not that of their bytes. */
 export function haveSamePrefix(one: Buffer, other: Buffer): boolean {
-  const end = 1 + wholeKeyBytesMax;
+  const end = 1 + unhashedKeyBytesMax;
   return one.compare(other, 0, end, 0, end) === 0;
 }
 
 /** Returns a lower limit for the stored form of all keys from this one on. */
 export function lowestKey(key: Buffer | undefined): Buffer {
-  return key === undefined ? beforeAll : diskKey(key.subarray(0, wholeKeyBytesMax));
+  return key === undefined ? beforeAll : diskKey(key.subarray(0, unhashedKeyBytesMax));
 }
 
 /** Returns an upper limit for the stored form of all keys up to this one. */
 export function highestKey(key: Buffer | undefined): Buffer {
   if (key === undefined) return behindAll;
   const highest = diskKey(key);
-  return isLongKey(highest) ? highest.fill(0xff, 1 + wholeKeyBytesMax) : highest;
+  return isLongKey(highest) ? highest.fill(0xff, 1 + unhashedKeyBytesMax) : highest;
 }
 
 /** Appends the key to `timeAndValue`. */

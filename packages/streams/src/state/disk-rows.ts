@@ -3,7 +3,7 @@
  * they are written together, so that a row that has changed many times is written once.
  */
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
-import type { GroupBytes, KeyRange, Row, Rows } from "../stores/rows.ts";
+import type { KeyPrefixLength, KeyRange, Row, Rows } from "../stores/rows.ts";
 import type { DiskTable } from "./disk-table.ts";
 import type { KeyHash } from "./key-hash.ts";
 import { KeyOrder } from "./key-order.ts";
@@ -20,7 +20,7 @@ export interface DiskRowsContext {
 }
 
 /** Committed changes that are being written to disk. */
-export interface SealedRows {
+export interface FlushingRows {
   readonly table: RowTable;
   /** The number of entries to write. */
   readonly count: number;
@@ -32,7 +32,7 @@ export interface SealedRows {
 
 export class DiskRows implements Rows {
   readonly disk: DiskTable;
-  readonly #groupBytes: GroupBytes;
+  readonly #groupBytes: KeyPrefixLength;
   readonly #hash: KeyHash;
   readonly #pace: DiskRowsContext["pace"];
   #changes: RowTable;
@@ -49,7 +49,7 @@ export class DiskRows implements Rows {
   /** Returns whether a row has expired. Expired rows are removed from disk later. */
   isGone: ((key: Buffer) => boolean) | undefined;
 
-  constructor(disk: DiskTable, groupBytes: GroupBytes, { hash, pace }: DiskRowsContext) {
+  constructor(disk: DiskTable, groupBytes: KeyPrefixLength, { hash, pace }: DiskRowsContext) {
     this.disk = disk;
     this.#groupBytes = groupBytes;
     this.#hash = hash;
@@ -121,7 +121,7 @@ export class DiskRows implements Rows {
   }
 
   /** Seals the changes for writing. They must be committed, and those sealed before must be on disk. */
-  seal(): SealedRows {
+  seal(): FlushingRows {
     const table = this.#changes;
     this.#sealed = table;
     this.#sealedOrder = this.#order;
@@ -132,7 +132,7 @@ export class DiskRows implements Rows {
   }
 
   /** Called when the sealed changes are on disk. */
-  arrived({ clears }: SealedRows): void {
+  arrived({ clears }: FlushingRows): void {
     this.#clearsOnDisk = clears;
     this.#isSealedOnDisk = true;
   }

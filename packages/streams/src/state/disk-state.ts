@@ -11,7 +11,7 @@ import { MemoryState } from "../stores/memory/memory-storage.ts";
 import type { Rows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import type { TaskState } from "../stores/task-state.ts";
-import { DiskRows, type SealedRows } from "./disk-rows.ts";
+import { DiskRows, type FlushingRows } from "./disk-rows.ts";
 import { DiskTable } from "./disk-table.ts";
 import type { KeyHash } from "./key-hash.ts";
 import type { MergeScheduler } from "./merge-scheduler.ts";
@@ -31,9 +31,9 @@ export interface DiskStateOptions {
 }
 
 /** A file with this name marks the state as damaged. The next start moves it aside. */
-export const damageMark = "damaged";
+export const damagedMarkerFile = "damaged";
 /** A file with this name has the size and modification time of the state's file at the last clean shutdown. */
-export const closedMark = "closed";
+export const cleanShutdownMarkerFile = "closed";
 /**
  * A merge needs an LMDB page in memory for each changed page, which can be one for each row if keys are random. So
  * copied rows are merged in parts that are smaller by this factor.
@@ -144,7 +144,7 @@ export class DiskState implements TaskState {
     } finally {
       await environment.close();
       const isDamaged = Array.from(this.#stores.values()).some(({ disk }) => disk.isDamaged);
-      if (isDamaged) await files.replace(`${directory}/${damageMark}`, "");
+      if (isDamaged) await files.replace(`${directory}/${damagedMarkerFile}`, "");
       else await this.#markClosed();
       closed();
     }
@@ -154,7 +154,7 @@ export class DiskState implements TaskState {
   async #markClosed(): Promise<void> {
     const { directory, files, logger } = this.#options;
     try {
-      await files.replace(`${directory}/${closedMark}`, await fileMark(directory, files));
+      await files.replace(`${directory}/${cleanShutdownMarkerFile}`, await fileFingerprint(directory, files));
     } catch (error) {
       logger.debug(`${directory} has no clean shutdown marker`, { error });
     }
@@ -184,7 +184,7 @@ export class DiskState implements TaskState {
   }
 
   async #write(
-    sealed: readonly { readonly rows: DiskRows; readonly changes: SealedRows }[],
+    sealed: readonly { readonly rows: DiskRows; readonly changes: FlushingRows }[],
     positions: Buffer,
   ): Promise<void> {
     const turn = this.#options.pace.startTurns();
@@ -232,7 +232,7 @@ export class DiskState implements TaskState {
  * Returns the file's size and modification time. If they differ from the marker, the file was changed after the last
  * clean shutdown.
  */
-export async function fileMark(directory: string, files: FileSystem): Promise<string> {
+export async function fileFingerprint(directory: string, files: FileSystem): Promise<string> {
   const status = await files.status(`${directory}/data.mdb`);
   return `${status?.size} ${status?.modifiedMs}`;
 }

@@ -8,7 +8,13 @@ import { KafkaError } from "@samsa/client";
 import type { Clock, FileLock, FileSystem, Logger, Random } from "@samsa/env";
 import type { RootDatabase } from "lmdb";
 import type { StateStorage } from "../stores/task-state.ts";
-import { closedMark, DiskState, type DiskStateOptions, damageMark, fileMark } from "./disk-state.ts";
+import {
+  cleanShutdownMarkerFile,
+  DiskState,
+  type DiskStateOptions,
+  damagedMarkerFile,
+  fileFingerprint,
+} from "./disk-state.ts";
 import { keyHash } from "./key-hash.ts";
 import { MergeScheduler } from "./merge-scheduler.ts";
 import { isStateFileValid } from "./state-file.ts";
@@ -165,10 +171,10 @@ class DiskStorage implements StateStorage {
 
   async #damageOf(path: string): Promise<string | undefined> {
     const { files } = this.#options;
-    if ((await files.status(`${path}/${damageMark}`)) !== undefined) return "a row could not be parsed";
-    const closed = `${path}/${closedMark}`;
+    if ((await files.status(`${path}/${damagedMarkerFile}`)) !== undefined) return "a row could not be parsed";
+    const closed = `${path}/${cleanShutdownMarkerFile}`;
     if ((await files.status(closed)) !== undefined) {
-      const isUntouched = (await files.readWhole(closed)).toString() === (await fileMark(path, files));
+      const isUntouched = (await files.readWhole(closed)).toString() === (await fileFingerprint(path, files));
       // Remove the marker first: if the process crashes from here on, the next start checks the whole file.
       await files.remove(closed);
       if (isUntouched) return undefined;

@@ -10,7 +10,7 @@ import {
   isLongKey,
   lowestKey,
   splitLongKey,
-  wholeKeyBytesMax,
+  unhashedKeyBytesMax,
   withLongKey,
 } from "./disk-key.ts";
 import { withChecksum, withoutChecksum } from "./row-bytes.ts";
@@ -46,7 +46,7 @@ export class DiskTable {
     const found = this.#read(() => this.#database.getBinary(onDisk));
     if (found === undefined) return undefined;
     const bytes = this.#checked(onDisk, found);
-    if (key.length <= wholeKeyBytesMax) return rowOf(bytes);
+    if (key.length <= unhashedKeyBytesMax) return rowOf(bytes);
     const long = splitLongKey(bytes);
     return long.key.equals(key) ? rowOf(long.timeAndValue) : undefined;
   }
@@ -76,7 +76,7 @@ export class DiskTable {
     const onDisk = diskKey(key);
     if (timeAndValue === null) this.#database.removeSync(onDisk);
     else {
-      const row = key.length <= wholeKeyBytesMax ? timeAndValue : withLongKey(timeAndValue, key);
+      const row = key.length <= unhashedKeyBytesMax ? timeAndValue : withLongKey(timeAndValue, key);
       this.#database.putSync(onDisk, withChecksum(onDisk, row));
     }
   }

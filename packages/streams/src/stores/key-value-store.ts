@@ -3,8 +3,8 @@ import { checkCall } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { KeyRange } from "./rows.ts";
-import { StoreBytes } from "./store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
+import { StoreSerde } from "./store-serde.ts";
 import { Watchers } from "./watchers.ts";
 
 export interface ValueAndTimestamp<Value> {
@@ -25,13 +25,13 @@ export interface StoreRange<Key> {
  */
 export class KeyValueStore<Key, Value> {
   readonly watchers: Watchers<Key, Value> = new Watchers();
-  readonly #bytes: StoreBytes<Key, Value>;
+  readonly #bytes: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
   #lastKey: Key | undefined;
   #lastKeyBytes: Buffer = Buffer.alloc(0);
 
   constructor(types: RecordTypes<Key, Value>, context: StoreContext) {
-    this.#bytes = new StoreBytes(types, context.name);
+    this.#bytes = new StoreSerde(types, context.name);
     this.#context = context;
   }
 

@@ -33,4 +33,4 @@ export interface Rows {
 }
 
 /** Returns the length of a key's group in bytes. */
-export type GroupBytes = (key: Buffer) => number;
+export type KeyPrefixLength = (key: Buffer) => number;

@@ -1,10 +1,10 @@
 /** Defines what a store contains and how it is opened. Each task opens its own stores. */
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { RecordTypes } from "../records/stream-record.ts";
-import type { GroupBytes, Rows } from "./rows.ts";
+import type { KeyPrefixLength, Rows } from "./rows.ts";
 
 /** Writes a change to the changelog, from which the store is restored. It throws if the task is closed, so it comes first. */
-export type WriteChange = (
+export type ChangelogWriter = (
   key: Buffer,
   value: Buffer | null,
   timestamp: number,
@@ -14,7 +14,7 @@ export type WriteChange = (
 export interface StoreContext {
   readonly name: string;
   readonly rows: Rows;
-  readonly writeChange: WriteChange;
+  readonly writeChange: ChangelogWriter;
 }
 
 /** A record of the changelog. */
@@ -44,7 +44,7 @@ export interface StoreDefinition<Key = unknown, Value = unknown, Store = unknown
   readonly changelog: Changelog | false;
   /** Where the rows are stored; `disk` by default, if the application has a state directory. */
   readonly kind?: "disk" | "memory";
-  readonly groupBytes: GroupBytes;
+  readonly groupBytes: KeyPrefixLength;
   readonly open: (context: StoreContext) => Store;
   /**
    * Restores a record that the store has written to the changelog. If undefined, the records of the changelog are the

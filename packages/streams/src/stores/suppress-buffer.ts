@@ -12,10 +12,10 @@ import {
 } from "../formats/index.ts";
 import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { Change, RecordTypes } from "../records/stream-record.ts";
-import { StoreBytes } from "./store-bytes.ts";
 import type { ChangelogRecord, StoreContext, StoreDefinition } from "./store-definition.ts";
 import { restoreRow } from "./store-definition.ts";
-import { isEarlier, type TimedKey } from "./timed-key.ts";
+import { StoreSerde } from "./store-serde.ts";
+import { isEarlier, type TimestampedKey } from "./timed-key.ts";
 
 export interface SuppressedChange<Key, Value> {
   readonly key: Key;
@@ -25,16 +25,16 @@ export interface SuppressedChange<Key, Value> {
 }
 
 export class SuppressBuffer<Key, Value> {
-  readonly #types: StoreBytes<Key, Value>;
+  readonly #types: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
-  readonly #order = new PriorityQueue<TimedKey>(isEarlier);
+  readonly #order = new PriorityQueue<TimestampedKey>(isEarlier);
   /** Keys whose changes are not in the changelog yet. */
   readonly #unwritten = new Map<string, Buffer>();
   #count = 0;
   #bytes = 0;
 
   constructor(types: RecordTypes<Key, Value>, context: StoreContext) {
-    this.#types = new StoreBytes(types, context.name);
+    this.#types = new StoreSerde(types, context.name);
     this.#context = context;
   }
 

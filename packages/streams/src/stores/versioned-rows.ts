@@ -12,14 +12,14 @@ import type { Row, Rows } from "./rows.ts";
  * Where a change was inserted: as the latest version of its key, as an earlier one, or not at all because it was older
  * than the history.
  */
-export type Placement = "latest" | "earlier" | "too late";
+export type VersionInsertResult = "latest" | "earlier" | "too late";
 
 /** The first byte of a key is the kind of its row. */
 const latestKind = 0;
 const earlierKind = 1;
 const timeKey = Buffer.from([2]);
 /** All keys of latest rows are between these two. */
-export const latestKeys: { readonly from: Buffer; readonly to: Buffer } = {
+export const latestVersionKeyRange: { readonly from: Buffer; readonly to: Buffer } = {
   from: Buffer.from([latestKind]),
   to: Buffer.from([earlierKind]),
 };
@@ -28,7 +28,7 @@ const timeBytes = 8;
 const changeBytes = timeBytes + 1;
 const nothing = Buffer.alloc(0);
 
-export function versionedGroupBytes(key: Buffer): number {
+export function versionedKeyPrefixLength(key: Buffer): number {
   return key[0] === earlierKind ? key.length - changeBytes : key.length;
 }
 
@@ -48,7 +48,7 @@ export class VersionedRows {
   }
 
   /** Sets the value as of the timestamp. Null deletes the key. */
-  put(key: Buffer, value: Buffer | null, timestamp: number): Placement {
+  put(key: Buffer, value: Buffer | null, timestamp: number): VersionInsertResult {
     if (timestamp < this.#historyStartMs) return "too late";
     this.#advanceTo(timestamp);
     const latest = this.latest(key);

@@ -6,23 +6,29 @@ import { checkCall } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { StoreRange, ValueAndTimestamp } from "./key-value-store.ts";
-import { StoreBytes } from "./store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
-import { latestKey, latestKeys, type Placement, VersionedRows, versionedGroupBytes } from "./versioned-rows.ts";
+import { StoreSerde } from "./store-serde.ts";
+import {
+  latestKey,
+  latestVersionKeyRange,
+  VersionedRows,
+  type VersionInsertResult,
+  versionedKeyPrefixLength,
+} from "./versioned-rows.ts";
 import { Watchers } from "./watchers.ts";
 
 /** Like a `KeyValueStore` it stores values in serialized form. */
 export class VersionedStore<Key, Value> {
   /** Receive changes of the latest versions only. */
   readonly watchers: Watchers<Key, Value> = new Watchers();
-  readonly #bytes: StoreBytes<Key, Value>;
+  readonly #bytes: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
   readonly #rows: VersionedRows;
   readonly #historyMs: number;
   #sweptMs = 0;
 
   constructor(types: RecordTypes<Key, Value>, historyMs: number, context: StoreContext) {
-    this.#bytes = new StoreBytes(types, context.name);
+    this.#bytes = new StoreSerde(types, context.name);
     this.#context = context;
     this.#rows = new VersionedRows(context.rows, historyMs);
     this.#historyMs = historyMs;
@@ -46,8 +52,8 @@ export class VersionedStore<Key, Value> {
     isReversed = false,
   }: StoreRange<Key> = {}): Generator<readonly [Key, ValueAndTimestamp<Value>], void, undefined> {
     const range = {
-      from: from === undefined ? latestKeys.from : latestKey(this.#keyBytes(from)),
-      to: to === undefined ? latestKeys.to : latestKey(this.#keyBytes(to)),
+      from: from === undefined ? latestVersionKeyRange.from : latestKey(this.#keyBytes(from)),
+      to: to === undefined ? latestVersionKeyRange.to : latestKey(this.#keyBytes(to)),
       isReversed,
     };
     for (const [key, row] of this.#context.rows.range(range))
@@ -58,7 +64,7 @@ export class VersionedStore<Key, Value> {
    * Sets the value of the key; null deletes it. Updates that are too late still go to the changelog, as in Kafka
    * Streams.
    */
-  put(key: Key, value: Value | null, timestamp: number): Placement {
+  put(key: Key, value: Value | null, timestamp: number): VersionInsertResult {
     const keyBytes = this.#keyBytes(key);
     const bytes = value === null ? null : this.#bytes.ofValue(value);
     const notify = this.watchers.beforeWrite(key, this);
@@ -94,7 +100,7 @@ export function versionedStore<Key, Value>(
     key: types.key,
     value: types.value,
     changelog: { cleanup: "compact", historyMs },
-    groupBytes: versionedGroupBytes,
+    groupBytes: versionedKeyPrefixLength,
     open: (context) => new VersionedStore(types, historyMs, context),
     restore: (rows, { key, value, timestamp }) => void new VersionedRows(rows, historyMs).put(key, value, timestamp),
   };

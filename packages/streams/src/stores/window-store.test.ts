@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
-import { timeWindowedInStore } from "../dsl/windowed-types.ts";
+import { windowStoreKeyType } from "../dsl/windowed-types.ts";
 import { MemoryRows } from "./memory/memory-rows.ts";
 import { type Windowed, windowStore } from "./window-store.ts";
 
 const window = (key: string, startMs: number): Windowed<string> => ({ key, startMs, endMs: startMs + 10 });
 
 test("a window is retained until another ends a full retention period later, and each write is reported", () => {
-  const definition = windowStore({ key: timeWindowedInStore(text, 10), value: text, sizeMs: 10, retentionMs: 30 });
+  const definition = windowStore({ key: windowStoreKeyType(text, 10), value: text, sizeMs: 10, retentionMs: 30 });
   const emitted: (string | null)[] = [];
   const store = definition.open({
     name: "w",

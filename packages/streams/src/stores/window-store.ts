@@ -7,8 +7,8 @@ import type { ValueType } from "@samsa/client";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { StoreRange, ValueAndTimestamp } from "./key-value-store.ts";
 import type { KeyRange } from "./rows.ts";
-import { StoreBytes } from "./store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
+import { StoreSerde } from "./store-serde.ts";
 import { Watchers } from "./watchers.ts";
 
 /** A key together with one of its windows. */
@@ -39,14 +39,14 @@ export interface WindowTimes {
 export class WindowStore<Key, Value> {
   readonly watchers: Watchers<Windowed<Key>, Value> = new Watchers();
   readonly #types: WindowTypes<Key, Value>;
-  readonly #bytes: StoreBytes<Windowed<Key>, Value>;
+  readonly #bytes: StoreSerde<Windowed<Key>, Value>;
   readonly #context: StoreContext;
   #latestEndMs = 0;
   #sweptMs = 0;
 
   constructor(types: WindowTypes<Key, Value>, context: StoreContext) {
     this.#types = types;
-    this.#bytes = new StoreBytes(types, context.name);
+    this.#bytes = new StoreSerde(types, context.name);
     this.#context = context;
   }
 

@@ -14,7 +14,7 @@ import type { SuppressOptions } from "../dsl/suppress.ts";
 import type { Table } from "../dsl/table.ts";
 import { coPartitionGroups } from "../graph/co-partitioning.ts";
 import { internalTopicsOf, topicFor } from "../graph/internal-topics.ts";
-import { generatesTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
+import { hasTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { SessionWindows } from "../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../operators/sliding-aggregate.ts";
@@ -27,8 +27,8 @@ type Texts = Stream<Text, Text>;
 type Rows = Table<Text, Text>;
 type Lookup = GlobalTable<Text, Text>;
 
-export type TestName = "hasValue" | "hasA" | "short" | "keyA";
-export type MapName = "same" | "twice" | "first" | "key" | "dropA" | "both";
+export type PredicateName = "hasValue" | "hasA" | "short" | "keyA";
+export type MapperName = "same" | "twice" | "first" | "key" | "dropA" | "both";
 
 export interface AggregationCall {
   readonly op: "count" | "reduce" | "aggregate";
@@ -55,11 +55,11 @@ export type Call =
       readonly name?: string;
       readonly store?: string;
     }
-  | { readonly op: "filter" | "split"; readonly from: number; readonly fn: TestName; readonly name?: string }
+  | { readonly op: "filter" | "split"; readonly from: number; readonly fn: PredicateName; readonly name?: string }
   | {
       readonly op: "mapValues" | "flatMapValues" | "map" | "flatMap" | "rekey";
       readonly from: number;
-      readonly fn: MapName;
+      readonly fn: MapperName;
       readonly name?: string;
     }
   | { readonly op: "peek" | "toStream" | "forEach" | "print" | "toByLength"; readonly from: number }
@@ -100,7 +100,7 @@ export type Call =
       readonly op: "foreignJoin" | "foreignLeftJoin";
       readonly from: number;
       readonly other: number;
-      readonly fn: MapName;
+      readonly fn: MapperName;
       readonly name?: string;
       readonly store?: string;
     }
@@ -108,34 +108,34 @@ export type Call =
       readonly op: "lookUp" | "leftLookUp";
       readonly from: number;
       readonly global: number;
-      readonly fn: MapName;
+      readonly fn: MapperName;
       readonly name?: string;
     }
-  | { readonly op: "tableFilter"; readonly from: number; readonly fn: TestName; readonly store?: string }
-  | { readonly op: "tableMapValues"; readonly from: number; readonly fn: MapName; readonly store?: string }
+  | { readonly op: "tableFilter"; readonly from: number; readonly fn: PredicateName; readonly store?: string }
+  | { readonly op: "tableMapValues"; readonly from: number; readonly fn: MapperName; readonly store?: string }
   | {
       readonly op: "regroup";
       readonly from: number;
-      readonly fn: MapName;
+      readonly fn: MapperName;
       readonly name?: string;
       readonly how: readonly AggregationCall[];
     }
   | {
       readonly op: "group";
       readonly from: number;
-      readonly fn?: MapName;
+      readonly fn?: MapperName;
       readonly name?: string;
       readonly how: readonly AggregationCall[];
     };
 
-const tests: Record<TestName, (value: Text, key: Text) => boolean> = {
+const tests: Record<PredicateName, (value: Text, key: Text) => boolean> = {
   hasValue: (value) => value !== null,
   hasA: (value) => value?.includes("a") ?? false,
   short: (value) => value === null || value.length < 4,
   keyA: (_value, key) => key === "a",
 };
 
-const maps: Record<MapName, (value: Text, key: Text) => Text> = {
+const maps: Record<MapperName, (value: Text, key: Text) => Text> = {
   same: (value) => value,
   twice: (value) => (value === null ? null : value + value),
   first: (value) => value?.slice(0, 1) ?? null,
@@ -225,7 +225,7 @@ export function outputsFor(
 }
 
 function internalTopics(topology: Topology): string[] {
-  const parts = subTopologiesOf(topology.steps).filter(generatesTasks);
+  const parts = subTopologiesOf(topology.steps).filter(hasTasks);
   return parts.flatMap((steps, part) => {
     const { repartition, changelogs } = internalTopicsOf(topology, "app", steps);
     return [...repartition, ...changelogs]

@@ -24,7 +24,7 @@ export interface ChunkIndex {
 const chunksMax = 2 * 1024 * 1024;
 const packedHeaderBytes = 9;
 
-export function fixedChunks(sizes: {
+export function fixedSizeChunkIndex(sizes: {
   readonly chunkBytes: number;
   readonly segmentBytes: number;
   readonly storedBytes: number;
@@ -45,7 +45,7 @@ export function fixedChunks(sizes: {
  * `packed`: base64 of zstd of the number of chunks, the smallest size, the bytes of each difference, the differences to
  * the smallest size, and the size of the last chunk.
  */
-export function variableChunks(sizes: {
+export function variableSizeChunkIndex(sizes: {
   readonly chunkBytes: number;
   readonly segmentBytes: number;
   readonly packed: string;

@@ -4,7 +4,7 @@
  */
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import type { SegmentEpoch } from "../metadata/remote-segment.ts";
-import { type ByteRange, type ChunkIndex, fixedChunks, variableChunks } from "./chunk-index.ts";
+import { type ByteRange, type ChunkIndex, fixedSizeChunkIndex, variableSizeChunkIndex } from "./chunk-index.ts";
 import { JsonFields } from "./json-fields.ts";
 import type { TieredPartition } from "./object-names.ts";
 
@@ -140,8 +140,8 @@ function chunksOf(index: JsonFields): ChunkIndex {
     segmentBytes: index.wholeNumber("originalFileSize"),
   };
   if (index.get("type") === "variable")
-    return variableChunks({ ...sizes, packed: String(index.get("transformedChunks")) });
-  return fixedChunks({
+    return variableSizeChunkIndex({ ...sizes, packed: String(index.get("transformedChunks")) });
+  return fixedSizeChunkIndex({
     ...sizes,
     storedBytes: index.wholeNumber("transformedChunkSize"),
     lastStoredBytes: index.wholeNumber("finalTransformedChunkSize"),

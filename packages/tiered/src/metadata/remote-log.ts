@@ -5,12 +5,12 @@
  * log's own history; after an unclean election, the copies of the lost records are not.
  */
 import assert from "node:assert";
-import { partitionPoint } from "../layout/segment-indexes.ts";
+import { binarySearchBoundary } from "../layout/segment-indexes.ts";
 import type { RemoteLogRecord } from "./remote-log-record.ts";
 import { type RemoteSegment, type SegmentEpoch, segmentState } from "./remote-segment.ts";
 
 /** The log whose segments these are. */
-export interface LogHistory {
+export interface LeaderEpochHistory {
   /** From the log start offset on, oldest first. A new array after each change. */
   readonly leaderEpochs: readonly SegmentEpoch[];
 }
@@ -115,7 +115,7 @@ export class RemoteLog {
    * The segments that readers of the log may use, by offset. They may overlap, and there may be gaps. The end offset of
    * each is that of its last record that the log has, too.
    */
-  readable({ leaderEpochs }: LogHistory): readonly RemoteSegment[] {
+  readable({ leaderEpochs }: LeaderEpochHistory): readonly RemoteSegment[] {
     if (this.#readable?.epochs !== leaderEpochs) {
       const copied = [...this.#segments.values()].filter(({ state }) => state === segmentState.copied);
       const shared = copied.flatMap((segment) => sharedPart(segment, leaderEpochs) ?? []);
@@ -125,13 +125,13 @@ export class RemoteLog {
   }
 
   /** Returns the readable segment that contains `offset`. Without one, the first that starts above it. */
-  at(offset: number, history: LogHistory): RemoteSegment | undefined {
+  at(offset: number, history: LeaderEpochHistory): RemoteSegment | undefined {
     const segments = this.readable(history);
     return segments[indexAt(segments, offset)];
   }
 
   /** The end (exclusive) of the readable segments that follow `from` without a gap; `from` if there are none. */
-  endFrom(from: number, history: LogHistory): number {
+  endFrom(from: number, history: LeaderEpochHistory): number {
     const segments = this.readable(history);
     let end = from;
     for (const { startOffset, endOffset } of segments.slice(indexAt(segments, from))) {
@@ -142,7 +142,7 @@ export class RemoteLog {
   }
 
   /** The start of the readable segments that reach `to` without a gap; `to` if there are none. */
-  startBefore(to: number, history: LogHistory): number {
+  startBefore(to: number, history: LeaderEpochHistory): number {
     let start = to;
     for (const { startOffset, endOffset } of this.readable(history).toReversed()) {
       if (endOffset + 1 < start) break;
@@ -151,14 +151,14 @@ export class RemoteLog {
     return start;
   }
 
-  sizeInBytes(history: LogHistory): number {
+  sizeInBytes(history: LeaderEpochHistory): number {
     return this.readable(history).reduce((sum, segment) => sum + segment.sizeInBytes, 0);
   }
 }
 
 /** Returns the index of the first readable segment that ends at or above `offset`. */
 function indexAt(segments: readonly RemoteSegment[], offset: number): number {
-  return partitionPoint(segments.length, (index) => (segments[index]?.endOffset ?? offset) < offset);
+  return binarySearchBoundary(segments.length, (index) => (segments[index]?.endOffset ?? offset) < offset);
 }
 
 function segmentOf(message: Extract<RemoteLogRecord, { type: "segment" }>["message"]): RemoteSegment {

@@ -5,7 +5,7 @@ import type { Int64 } from "@samsa/protocol";
 export const segmentState = { copying: 0, copied: 1, deleting: 2, deleted: 3 } as const;
 
 /** The `brokerId` of a recovered segment. Its producers belong to another cluster. */
-export const brokerOfLostCluster = -1;
+export const recoveredSegmentBrokerId = -1;
 
 export interface SegmentEpoch {
   readonly epoch: number;

@@ -19,13 +19,13 @@ import {
   parseEpochEntries,
   type ReadRequest,
   type ReadResult,
-  type RemoteStartState,
+  type StateAfterRemoteLog,
   withOnlyOpenTransactions,
 } from "@samsa/log";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { TieredPartition } from "../layout/object-names.ts";
 import { collectAborted } from "../layout/segment-indexes.ts";
-import { brokerOfLostCluster, type RemoteSegment } from "../metadata/remote-segment.ts";
+import { type RemoteSegment, recoveredSegmentBrokerId } from "../metadata/remote-segment.ts";
 import type { OpenTransactions } from "../recovery/lost-log.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { RecentReads } from "./recent-reads.ts";
@@ -108,13 +108,13 @@ export class RemoteReader {
   async stateBehind(
     partition: TieredPartition,
     segment: RemoteSegment,
-  ): Promise<Omit<RemoteStartState, "logStartOffset">> {
+  ): Promise<Omit<StateAfterRemoteLog, "logStartOffset">> {
     const stored = new StoredSegment(this.#options, partition, segment);
     const { epochCheckpoint, producerSnapshot: all } = await loadAndRetry(() => stored.head());
     const epochs = parseEpochEntries(epochCheckpoint.toString("utf8"));
     const leaderEpochs = epochs.filter(({ startOffset }) => startOffset <= segment.endOffset);
     // A new producer with the id of an old one would be fenced, or its first batch dropped as a duplicate.
-    const producerSnapshot = segment.brokerId === brokerOfLostCluster ? withOnlyOpenTransactions(all) : all;
+    const producerSnapshot = segment.brokerId === recoveredSegmentBrokerId ? withOnlyOpenTransactions(all) : all;
     return { offset: segment.endOffset + 1, leaderEpochs, producerSnapshot };
   }
 

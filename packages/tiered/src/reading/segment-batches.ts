@@ -3,9 +3,9 @@ import type { ReadRequest } from "@samsa/log";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { positionOf } from "../layout/segment-indexes.ts";
 import {
-  appendBufferPart,
+  appendCoalescedBuffer,
   CacheMiss,
-  type SegmentHead,
+  type ManifestAndIndexes,
   type StoredSegment,
   UnreadableObjectError,
 } from "./stored-segment.ts";
@@ -22,7 +22,7 @@ export async function loadAndRetry<T>(attempt: () => T | CacheMiss): Promise<T> 
 }
 
 /** Returns at least the fields up to the last offset. Throws `UnreadableObjectError` if there is no whole batch. */
-export function headerAt(stored: StoredSegment, head: SegmentHead, position: number): Buffer | CacheMiss {
+export function headerAt(stored: StoredSegment, head: ManifestAndIndexes, position: number): Buffer | CacheMiss {
   const { sizeInBytes } = stored.segment;
   const header = stored.bytes(head, position, Math.min(sizeInBytes, position + recordBatchHeaderBytes));
   if (header instanceof CacheMiss) return header;
@@ -43,7 +43,11 @@ interface Batches {
 }
 
 /** Collects whole batches from the one that contains the offset on, as far as they are loaded. */
-export function collectBatches(stored: StoredSegment, head: SegmentHead, request: ReadRequest): Batches | CacheMiss {
+export function collectBatches(
+  stored: StoredSegment,
+  head: ManifestAndIndexes,
+  request: ReadRequest,
+): Batches | CacheMiss {
   const { sizeInBytes: segmentBytes, endOffset: segmentEnd } = stored.segment;
   const parts: Buffer[] = [];
   let sizeInBytes = 0;
@@ -61,7 +65,7 @@ export function collectBatches(stored: StoredSegment, head: SegmentHead, request
       if (sizeInBytes + batchBytes > request.bytesMax && !isFirst) return cut("size");
       const batch = stored.bytes(head, position, position + batchBytes);
       if (batch instanceof CacheMiss) return parts.length === 0 ? batch : cut("size");
-      appendBufferPart(parts, batch);
+      appendCoalescedBuffer(parts, batch);
       sizeInBytes += batchBytes;
       endOffset = lastOffset + 1;
     }

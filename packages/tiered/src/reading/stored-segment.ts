@@ -6,7 +6,7 @@
  */
 import { messageOf, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
-import { compression, inflateWork } from "@samsa/protocol/records";
+import { compression, decompressTask } from "@samsa/protocol/records";
 import type { ByteRange } from "../layout/chunk-index.ts";
 import { type IndexName, parseManifest, type SegmentEncryption, type SegmentManifest } from "../layout/manifest.ts";
 import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
@@ -28,7 +28,7 @@ export class UnreadableObjectError extends Error {
 }
 
 /** A segment's manifest and indexes. */
-export interface SegmentHead {
+export interface ManifestAndIndexes {
   readonly manifest: SegmentManifest;
   readonly indexes: SegmentIndexes;
   /** The producers at the end of the segment, as a `.snapshot` file has them. */
@@ -87,14 +87,16 @@ export class StoredSegment {
     return `${this.#objects.log} in ${this.#options.store.location}`;
   }
 
-  head(): SegmentHead | CacheMiss {
+  head(): ManifestAndIndexes | CacheMiss {
     const { cache } = this.#options;
     const key = `${this.segment.id}/head`;
-    return cache.use<SegmentHead>(key) ?? new CacheMiss(() => cache.load([key], async () => [await this.#loadHead()]));
+    return (
+      cache.use<ManifestAndIndexes>(key) ?? new CacheMiss(() => cache.load([key], async () => [await this.#loadHead()]))
+    );
   }
 
   /** Returns the bytes of the segment; `to` must not be beyond its end. They are copied if two requests have loaded them. */
-  bytes(head: SegmentHead, from: number, to: number): Buffer | CacheMiss {
+  bytes(head: ManifestAndIndexes, from: number, to: number): Buffer | CacheMiss {
     const { rangeBytes } = head;
     const first = Math.floor(from / rangeBytes);
     const last = Math.floor((to - 1) / rangeBytes);
@@ -103,13 +105,13 @@ export class StoredSegment {
       const range = this.#options.cache.use<Buffer>(this.#rangeKey(index));
       if (range === undefined) return new CacheMiss(() => this.#load(head, index, last));
       const start = index * rangeBytes;
-      appendBufferPart(parts, range.subarray(Math.max(0, from - start), to - start));
+      appendCoalescedBuffer(parts, range.subarray(Math.max(0, from - start), to - start));
     }
     return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
   }
 
   /** Loads what a reader that continues at `position` will need next: more with each read, up to its share. */
-  readAhead(head: SegmentHead, position: number, { streak, shareBytes }: SequentialReader): void {
+  readAhead(head: ManifestAndIndexes, position: number, { streak, shareBytes }: SequentialReader): void {
     const { rangeBytes } = head;
     const count = Math.min(
       streak,
@@ -130,7 +132,7 @@ export class StoredSegment {
   }
 
   /** Loads the range `first`, and the missing ones that follow up to `last`, as far as one request can have them. */
-  #load(head: SegmentHead, first: number, last: number): Promise<void> {
+  #load(head: ManifestAndIndexes, first: number, last: number): Promise<void> {
     const { cache } = this.#options;
     const keys = [this.#rangeKey(first)];
     if (!isPlain(head)) return cache.load(keys, async () => [await this.#loadChunks(head, first)]);
@@ -153,7 +155,7 @@ export class StoredSegment {
     return stored;
   }
 
-  async #loadHead(): Promise<CacheItem<SegmentHead>> {
+  async #loadHead(): Promise<CacheItem<ManifestAndIndexes>> {
     const objects = this.#objects;
     const manifest = await this.#readable(objects.manifest, async () =>
       parseManifest((await this.#options.store.get(objects.manifest)).toString("utf8")),
@@ -184,7 +186,7 @@ export class StoredSegment {
     return { value: { manifest, indexes, ...state, decrypt, rangeBytes }, sizeInBytes: bytes.length };
   }
 
-  #decrypterOf({ encryption }: SegmentManifest): SegmentHead["decrypt"] {
+  #decrypterOf({ encryption }: SegmentManifest): ManifestAndIndexes["decrypt"] {
     if (encryption === undefined) return undefined;
     const { log } = this.#objects;
     const { decryption } = this.#options;
@@ -202,7 +204,7 @@ export class StoredSegment {
     }
   }
 
-  async #loadChunks(head: SegmentHead, index: number): Promise<CacheItem<Buffer>> {
+  async #loadChunks(head: ManifestAndIndexes, index: number): Promise<CacheItem<Buffer>> {
     const { log } = this.#objects;
     const { chunks, isCompressed } = head.manifest;
     const perRange = head.rangeBytes / chunks.chunkBytes;
@@ -226,7 +228,7 @@ export class StoredSegment {
 
   #inflate(chunk: Buffer, bytesMax: number): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      this.#options.world.threads.run(inflateWork(compression.ZSTD, chunk, bytesMax), (error, result) =>
+      this.#options.world.threads.run(decompressTask(compression.ZSTD, chunk, bytesMax), (error, result) =>
         result === undefined ? reject(error) : resolve(result),
       );
     });
@@ -248,12 +250,12 @@ export class StoredSegment {
 }
 
 /** Whether a range of the segment is the same range of its object. */
-function isPlain({ manifest }: Pick<SegmentHead, "manifest">): boolean {
+function isPlain({ manifest }: Pick<ManifestAndIndexes, "manifest">): boolean {
   return !manifest.isCompressed && manifest.encryption === undefined;
 }
 
 /** Joins neighbours in memory, so that they need not be copied or sent one by one. */
-export function appendBufferPart(parts: Buffer[], part: Buffer): void {
+export function appendCoalescedBuffer(parts: Buffer[], part: Buffer): void {
   const last = parts.at(-1);
   if (last?.buffer === part.buffer && last.byteOffset + last.length === part.byteOffset) {
     parts[parts.length - 1] = Buffer.from(last.buffer, last.byteOffset, last.length + part.length);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RemoteLog } from "../metadata/remote-log.ts";
 import { segmentState } from "../metadata/remote-segment.ts";
-import { lostLogStart } from "./lost-log.ts";
+import { recoveredLogStart } from "./lost-log.ts";
 
 type Copy = readonly [from: number, to: number, epochs: Readonly<Record<number, number>>];
 
@@ -29,7 +29,7 @@ test("a lost log continues after its last remote segment, with the leader epochs
     [300, 399, { 0: 300, 2: 350 }],
     [400, 449, { 2: 400 }],
   ]);
-  assert.deepEqual(lostLogStart(remote), {
+  assert.deepEqual(recoveredLogStart(remote), {
     ...{ offset: 450, logStartOffset: 250 },
     leaderEpochs: [
       { epoch: 0, startOffset: 250 },
@@ -44,7 +44,7 @@ test("a lost log ignores remote segments whose records an unclean election dropp
     [100, 199, { 0: 100 }],
     [100, 149, { 3: 100 }],
   ]);
-  assert.deepEqual(lostLogStart(remote), {
+  assert.deepEqual(recoveredLogStart(remote), {
     ...{ offset: 150, logStartOffset: 0 },
     leaderEpochs: [
       { epoch: 0, startOffset: 0 },
@@ -58,13 +58,13 @@ test("a lost log keeps the beginning of a remote segment whose end was dropped",
     [0, 199, { 0: 0, 1: 160 }],
     [150, 179, { 3: 150 }],
   ]);
-  assert.deepEqual(lostLogStart(remote)?.leaderEpochs, [
+  assert.deepEqual(recoveredLogStart(remote)?.leaderEpochs, [
     { epoch: 0, startOffset: 0 },
     { epoch: 3, startOffset: 150 },
   ]);
 });
 
 test("a lost log without finished remote segments has no offset to continue from", () => {
-  assert.equal(lostLogStart(new RemoteLog()), undefined);
-  assert.equal(lostLogStart(remoteLogOf([[0, 9, { 0: 0 }]], segmentState.copying)), undefined);
+  assert.equal(recoveredLogStart(new RemoteLog()), undefined);
+  assert.equal(recoveredLogStart(remoteLogOf([[0, 9, { 0: 0 }]], segmentState.copying)), undefined);
 });

@@ -10,7 +10,7 @@ import { buildControlBatch } from "@samsa/protocol/records";
 import type { RemoteLog } from "../metadata/remote-log.ts";
 import { type RemoteSegment, type SegmentEpoch, segmentState } from "../metadata/remote-segment.ts";
 
-export interface LostLogStart {
+export interface RecoveredLogStart {
   /** The offset of the next append. */
   readonly offset: number;
   readonly logStartOffset: number;
@@ -27,7 +27,7 @@ export interface OpenTransactions {
 }
 
 /** Returns undefined if nothing was copied. */
-export function lostLogStart(remote: RemoteLog): LostLogStart | undefined {
+export function recoveredLogStart(remote: RemoteLog): RecoveredLogStart | undefined {
   const leaderEpochs = historyOf([...remote.all].filter(({ state }) => state === segmentState.copied));
   const readable = remote.readable({ leaderEpochs });
   const [first] = readable;

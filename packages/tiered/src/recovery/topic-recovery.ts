@@ -12,7 +12,7 @@ import { recordOf } from "../copying/partition-maintenance.ts";
 import type { DescribedSegment } from "../layout/manifest.ts";
 import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
 import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
-import { brokerOfLostCluster, segmentState } from "../metadata/remote-segment.ts";
+import { recoveredSegmentBrokerId, segmentState } from "../metadata/remote-segment.ts";
 import {
   concurrentReadsMax,
   readSegmentDescription,
@@ -83,7 +83,7 @@ export async function recoverTopic(
     const segments = await readSegments(tools, partition, progress);
     for (const segment of segments) {
       latestEpoch = Math.max(latestEpoch, ...segment.epochs.map(({ epoch }) => epoch));
-      await tools.write(segment.partition, recordOf({ ...segment, brokerId: brokerOfLostCluster }));
+      await tools.write(segment.partition, recordOf({ ...segment, brokerId: recoveredSegmentBrokerId }));
       await tools.write(segment.partition, copiedRecord(segment));
     }
     const identity = { topic, topicId, partition: partition.partition };
@@ -134,7 +134,7 @@ function copiedRecord({ partition, id, createdMs }: DescribedSegment): RemoteLog
     type: "update",
     message: {
       remoteLogSegmentId: { topicIdPartition: { name, id: topicId, partition: index }, id },
-      brokerId: brokerOfLostCluster,
+      brokerId: recoveredSegmentBrokerId,
       ...{ eventTimestampMs: createdMs, customMetadata: null, remoteLogSegmentState: segmentState.copied },
     },
   };

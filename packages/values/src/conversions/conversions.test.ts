@@ -6,19 +6,19 @@ import {
   convert,
   decoder,
   encoder,
+  findTypeMismatch,
   isNested,
-  limitType,
+  limitTypeSize,
   Misfit,
-  mismatch,
   parseExactJson,
   parseType,
   printJson,
   printType,
-  readableType,
   type Type,
   textPrinter,
   typeName,
   type Value,
+  withReadableEncodings,
 } from "../index.ts";
 import { arbitraryValue, extremes } from "../testing/index.ts";
 
@@ -28,7 +28,7 @@ const read = (json: string, from: string, to = from): unknown =>
 
 function withEncodings(type: Type): Type[] {
   const encodings = ["text", "number", "bytes", "message", "hex", "base64url", "wrapper", "entries", "pairs", "named"];
-  return [type, readableType(type)].concat(
+  return [type, withReadableEncodings(type)].concat(
     encodings.flatMap((encoding) => {
       try {
         return [parseType(`${printType(type)} as ${encoding}`)];
@@ -141,9 +141,9 @@ test("a union converts to a struct of its branches and back", () => {
 
 test("mismatch names a member of which no value converts", () => {
   const from = parseType("struct<id int32,items list<struct<ok boolean>>>");
-  assert.equal(mismatch(from, parseType("struct<id string>")), undefined);
+  assert.equal(findTypeMismatch(from, parseType("struct<id string>")), undefined);
   assert.equal(
-    mismatch(from, parseType("struct<items list<struct<ok date>>>")),
+    findTypeMismatch(from, parseType("struct<items list<struct<ok date>>>")),
     "items.ok: boolean cannot be converted to date",
   );
 });
@@ -156,7 +156,7 @@ test("a type that doubles at each of 60 levels is compiled and limited without e
     type = { kind: "struct", fields: ["a", "b"].map((name) => ({ name, type: member })) };
     plain = { a: plain };
   }
-  const limited = limitType(type, 100, 50);
+  const limited = limitTypeSize(type, 100, 50);
   assert(printType(limited).length < 2_000);
   assert.match(printJson(decoder(type, limited)(plain)), /\\"a\\":7/);
 });

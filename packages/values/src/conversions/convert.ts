@@ -12,7 +12,7 @@ import { typeName } from "../types/type-text.ts";
 import { type Convert, convertEach, convertEntries, oncePerType, type ScalarType } from "./compiled.ts";
 import { decoderOf } from "./decode.ts";
 import { isValidTime } from "./decode-time.ts";
-import { encoder, readableType, textPrinter } from "./encode.ts";
+import { encoder, textPrinter, withReadableEncodings } from "./encode.ts";
 
 /** Encodings do not matter here. Fields are matched by name; those that `to` lacks are ignored. */
 export const convert = (from: Type, to: Type): Convert => converters(from)(to);
@@ -33,18 +33,18 @@ function refusal(from: Type, to: Type): Convert {
 }
 
 /** Names the first member of which no value can be converted, such as `items.price: boolean is not date`. */
-export function mismatch(from: Type, to: Type, path = ""): string | undefined {
+export function findTypeMismatch(from: Type, to: Type, path = ""): string | undefined {
   if (from === to) return undefined;
   if (nonNullConverter(from, to) === undefined)
     return `${path === "" ? "" : `${path}: `}${typeName(from)} cannot be converted to ${typeName(to)}`;
-  if (from.kind === "list" && to.kind === "list") return mismatch(from.items, to.items, path);
+  if (from.kind === "list" && to.kind === "list") return findTypeMismatch(from.items, to.items, path);
   if (from.kind === "map" && to.kind === "map")
-    return mismatch(from.keys, to.keys, path) ?? mismatch(from.values, to.values, path);
+    return findTypeMismatch(from.keys, to.keys, path) ?? findTypeMismatch(from.values, to.values, path);
   if (from.kind !== "struct" || to.kind !== "struct") return undefined;
   const indexes = matchingFields(from.fields, to.fields);
   for (const [index, { name, type }] of to.fields.entries()) {
     const source = from.fields[indexes[index] ?? -1];
-    const found = source && mismatch(source.type, type, path === "" ? name : `${path}.${name}`);
+    const found = source && findTypeMismatch(source.type, type, path === "" ? name : `${path}.${name}`);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -54,7 +54,7 @@ function nonNullConverter(from: Type, to: Type): Convert | undefined {
   if (to.kind === "string") return from.kind === "string" ? unchangedValue : textPrinter(from);
   if (to.kind === "json") {
     if (from.kind === "json" || (from.kind === "string" && to.encoding !== "inline")) return unchangedValue;
-    const encode = encoder(readableType(from));
+    const encode = encoder(withReadableEncodings(from));
     return (value) => printJson(encode(value));
   }
   if (from.kind === "json") return (value) => ofJson(value as string, to);
@@ -84,7 +84,7 @@ function nonNullConverter(from: Type, to: Type): Convert | undefined {
 
 function ofJson(text: string, to: Type): Value | Misfit {
   try {
-    return decoderOf(readableType(to))(parseExactJson(text));
+    return decoderOf(withReadableEncodings(to))(parseExactJson(text));
   } catch {
     return new Misfit(text, "is not valid JSON");
   }
@@ -149,7 +149,7 @@ const isTime = (type: Type): type is DateType | TimeType => type.kind === "date"
 function scalarConverter(from: ScalarType, to: ScalarType): Convert | undefined {
   if (typeName(from) === typeName(to)) return unchangedValue;
   if (isTime(from) && isTime(to)) return timeConverter(from, to);
-  const decode = decoderOf(readableType(to));
+  const decode = decoderOf(withReadableEncodings(to));
   if (from.kind === "string") return decode;
   // A time is the number of its own units.
   if ((isTime(from) && isIntegerKind(to.kind)) || (isIntegerKind(from.kind) && isTime(to))) return decode;

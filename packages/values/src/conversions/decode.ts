@@ -1,6 +1,6 @@
 /** Decodes plain values, as parsers and codecs return them, into values of their type. */
 import { fieldOf, isMap, isPlainObject } from "../json/exact-number.ts";
-import { printJson, textOfPlain } from "../json/print-json.ts";
+import { printJson, printUnquoted } from "../json/print-json.ts";
 import { Misfit } from "../misfit.ts";
 import { bytesOfText } from "../scalars/bytes.ts";
 import { isIntegerKind } from "../scalars/integers.ts";
@@ -72,7 +72,7 @@ function scalarDecoder(type: ScalarType): Decode {
     case "timestamptz":
       return timeDecoder(type);
     default:
-      return type.encoding === "inline" ? printJson : textOfPlain;
+      return type.encoding === "inline" ? printJson : printUnquoted;
   }
 }
 

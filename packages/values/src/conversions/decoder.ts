@@ -5,7 +5,7 @@ import { matchingFields } from "../types/matching-fields.ts";
 import type { Decode } from "./compiled.ts";
 import { convert } from "./convert.ts";
 import { decoderOf, strictDecoderOf } from "./decode.ts";
-import { readableType } from "./encode.ts";
+import { withReadableEncodings } from "./encode.ts";
 
 export interface DecoderOptions {
   /** Whether a field that `to` lacks is a misfit. By default it is ignored. */
@@ -42,7 +42,7 @@ function narrowed(from: Type, to: Type): Type {
     return { kind: "struct", fields };
   }
   if (isNested(from) || from.encoding === "wrapper") return from;
-  if (from.encoding === "inline") return to.kind === "json" ? from : readableType(to);
+  if (from.encoding === "inline") return to.kind === "json" ? from : withReadableEncodings(to);
   if (to.kind === "string" && isText(from)) return { kind: "string" };
   if (from.kind === "float32" && to.kind === "float64") return { kind: "float64" };
   // Text and messages have no unit, so the range of `from` need not limit them.

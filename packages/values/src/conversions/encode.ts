@@ -1,7 +1,7 @@
 /** Encodes values of a type into plain values, for printers and codecs. */
 import { exactNumber, setField } from "../json/exact-number.ts";
 import { parseExactJson } from "../json/parse-json.ts";
-import { textOfPlain } from "../json/print-json.ts";
+import { printUnquoted } from "../json/print-json.ts";
 import { Misfit, orThrow } from "../misfit.ts";
 import { bufferOf, twosComplementOf } from "../scalars/bytes.ts";
 import { dateOfEpochDay } from "../scalars/calendar.ts";
@@ -18,7 +18,7 @@ import {
   type Type,
   type Value,
 } from "../type.ts";
-import { mapMembers } from "../types/limit-type.ts";
+import { mapTypeMembers } from "../types/limit-type-size.ts";
 import { convertEach, oncePerType, type ScalarType } from "./compiled.ts";
 
 type Encode = (value: Value) => unknown;
@@ -32,24 +32,32 @@ export function encoder(type: Type): (value: Value) => unknown {
 /** Prints values for people: decimals and times as such, bytes in base64, nested values as JSON. Strings stay. */
 export function textPrinter(type: Type): (value: Value) => string {
   if (type.kind === "json") return String;
-  const encode = encoderOf(readableType(type));
+  const encode = encoderOf(withReadableEncodings(type));
   return (value) => {
     const plain = encode(value);
-    return textOfPlain(plain instanceof Misfit ? plain.original : plain);
+    return printUnquoted(plain instanceof Misfit ? plain.original : plain);
   };
 }
 
 /** The type with the encodings that JSON is best read in: exact numbers, ISO text, base64, and no wrappers. */
-export const readableType: (type: Type) => Type = oncePerType((type): Type => {
+export const withReadableEncodings: (type: Type) => Type = oncePerType((type): Type => {
   if (type.kind === "struct") {
-    return { kind: "struct", fields: type.fields.map(({ name, type }) => ({ name, type: readableType(type) })) };
+    return {
+      kind: "struct",
+      fields: type.fields.map(({ name, type }) => ({ name, type: withReadableEncodings(type) })),
+    };
   }
   if (type.kind === "map") {
     const encoding = isNested(type.keys) ? "entries" : undefined;
-    return { kind: "map", keys: readableType(type.keys), values: readableType(type.values), encoding };
+    return {
+      kind: "map",
+      keys: withReadableEncodings(type.keys),
+      values: withReadableEncodings(type.values),
+      encoding,
+    };
   }
-  if (type.kind === "union") return { ...mapMembers(type, readableType), encoding: undefined } as Type;
-  if (type.kind === "list") return mapMembers(type, readableType);
+  if (type.kind === "union") return { ...mapTypeMembers(type, withReadableEncodings), encoding: undefined } as Type;
+  if (type.kind === "list") return mapTypeMembers(type, withReadableEncodings);
   if (type.kind === "decimal" || type.kind === "numeric") return { ...type, encoding: "number" };
   if (type.kind === "date" || "digits" in type) return { ...type, encoding: "text" };
   return type.kind === "json" ? type : { kind: type.kind };
@@ -93,13 +101,13 @@ function mapEncoder({ keys, values, encoding }: MapType): Encode {
     for (const [original, item] of map as Map<Value, Value>) {
       const [key, value] = [encodeKey(original), encodeValue(item)];
       if (key instanceof Misfit) return key;
-      if (value instanceof Misfit) return value.within(textOfPlain(key));
+      if (value instanceof Misfit) return value.within(printUnquoted(key));
       pairs.push([key, value]);
     }
     if (encoding === "entries") return pairs.map(({ 0: key, 1: value }) => ({ key, value }));
     if (encoding === "pairs") return pairs;
     if (pairs.some(([key]) => key === null)) return new Misfit(pairs, "has the key null, which an object cannot have");
-    return Object.fromEntries(pairs.map(([key, value]) => [textOfPlain(key), value]));
+    return Object.fromEntries(pairs.map(([key, value]) => [printUnquoted(key), value]));
   };
 }
 

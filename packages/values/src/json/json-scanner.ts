@@ -3,7 +3,7 @@
  *
  * Invariant: it accepts exactly the texts that `JSON.parse` accepts, up to `nestingMax`. All methods throw SyntaxError.
  */
-import { isPrintedEqual } from "../scalars/floats.ts";
+import { roundTripsAsDouble } from "../scalars/floats.ts";
 import { exactNumber, setField } from "./exact-number.ts";
 
 /**
@@ -229,7 +229,8 @@ export class JsonScanner {
     const value = Number(text);
     const isLong = this.isInteger && !Number.isSafeInteger(value);
     if (numbers === "bigint") return isLong ? BigInt(text) : value;
-    if (numbers === "lossless") return isLong ? BigInt(text) : isPrintedEqual(value, text) ? value : exactNumber(text);
+    if (numbers === "lossless")
+      return isLong ? BigInt(text) : roundTripsAsDouble(value, text) ? value : exactNumber(text);
     return numbers === "exact" && !isLong && String(value) === text ? value : exactNumber(text);
   }
 

@@ -39,7 +39,7 @@ function printValue(value: unknown): string {
 }
 
 /** Like `printJson`, but a string has no quotes. */
-export function textOfPlain(plain: unknown): string {
+export function printUnquoted(plain: unknown): string {
   if (typeof plain === "string") return plain;
   const json = printJson(plain);
   return json.startsWith('"') ? JSON.parse(json) : json;

@@ -9,7 +9,7 @@ import {
   parseColumns,
   parseExactJson,
   parseType,
-  placeholderTest,
+  placeholderPredicate,
   printType,
   printTypesHeader,
   RowReader,
@@ -61,7 +61,7 @@ test("source.columns gives types by position, unless a name is a number", () => 
 test("a row reader gives the same cells for JSON bytes and objects, and a misfit takes only its cell", () => {
   const from = parseColumns("id int64, price decimal(9,2) as text, note string, skipped date");
   const to = parseColumns("ID int64, PRICE decimal(9,2), NOTE string, extra string");
-  const reader = new RowReader(from, to, { isPlaceholder: placeholderTest() });
+  const reader = new RowReader(from, to, { isPlaceholder: placeholderPredicate() });
   const cases: [string, unknown[]][] = [
     ['{"id":9007199254740993,"price":"1.5","skipped":"x","extra":[1.10]}', [9007199254740993n, 150n, null, "[1.10]"]],
     [

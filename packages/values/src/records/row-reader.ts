@@ -12,7 +12,7 @@ import { unchanged } from "./unchanged.ts";
 export type Cell = Value | Misfit | typeof unchanged;
 
 export interface RowReaderOptions extends DecoderOptions {
-  /** From `placeholderTest`. Without it no cell is `unchanged`. */
+  /** From `placeholderPredicate`. Without it no cell is `unchanged`. */
   readonly isPlaceholder?: ((plain: unknown) => boolean) | undefined;
 }
 

@@ -12,7 +12,7 @@ export const defaultPlaceholder = "__debezium_unavailable_value";
 const uuid = "b68a35a7-17ad-35b3-af2a-ae46edb4545a";
 
 /** Returns a test for the placeholder in the forms that it has in columns of each type. */
-export function placeholderTest(placeholder: string = defaultPlaceholder): (plain: unknown) => boolean {
+export function placeholderPredicate(placeholder: string = defaultPlaceholder): (plain: unknown) => boolean {
   const bytes = Buffer.from(placeholder);
   const encoded = (["base64", "base64url", "hex"] as const).map((encoding) => bytes.toString(encoding));
   const texts = new Set([placeholder, ...encoded, printJson({ [placeholder]: placeholder })]);

@@ -26,7 +26,7 @@ export function floatOfText(text: string, kind: "float32" | "float64"): number |
 }
 
 /** Whether JavaScript prints `value`, the double nearest to `text`, as the same number: true for `12.30` and `1e3`. */
-export function isPrintedEqual(value: number, text: string): boolean {
+export function roundTripsAsDouble(value: number, text: string): boolean {
   const printed = String(value);
   return printed === text || (Number.isFinite(value) && significantDigits(printed) === significantDigits(text));
 }

@@ -2,7 +2,7 @@
 import { decimalDigitsMax } from "../scalars/decimals.ts";
 import type { Field, StructType, TimeDigits, Type } from "../type.ts";
 
-/** Shared types are expanded, so apply `limitType` to a type from a schema first. `property` is not printed. */
+/** Shared types are expanded, so apply `limitTypeSize` to a type from a schema first. `property` is not printed. */
 export function printType(type: Type): string {
   const encoding = "encoding" in type && type.encoding !== undefined ? ` as ${type.encoding}` : "";
   switch (type.kind) {

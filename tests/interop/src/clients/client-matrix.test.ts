@@ -14,7 +14,15 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { type Codec, codecs, type ProducerClient, producers, readByConfluent, readers, type Where } from "./clients.ts";
+import {
+  type ClientTarget,
+  type Codec,
+  codecs,
+  type ProducerClient,
+  producers,
+  readByConfluent,
+  readers,
+} from "./clients.ts";
 import type { ReadRecord } from "./records.ts";
 
 const recordsPerCell = 400;
@@ -49,7 +57,7 @@ after(async () => {
  */
 async function expectedRecords(
   client: ProducerClient,
-  where: Where,
+  where: ClientTarget,
   sent: ReturnType<ProducerClient["records"]>,
   sinceMs: number,
 ): Promise<ReadRecord[]> {

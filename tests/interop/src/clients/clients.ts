@@ -23,7 +23,7 @@ import {
 export const codecs = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 export type Codec = (typeof codecs)[number];
 
-export interface Where {
+export interface ClientTarget {
   readonly bootstrap: string;
   readonly topic: string;
   readonly partition: number;
@@ -40,13 +40,13 @@ export interface ProducerClient {
    */
   readonly setsTimestamps: boolean;
   records(seed: number, count: number): WireRecord[];
-  produce(where: Where, codec: Codec, records: readonly WireRecord[]): Promise<void>;
+  produce(where: ClientTarget, codec: Codec, records: readonly WireRecord[]): Promise<void>;
 }
 
 export interface ReaderClient {
   readonly name: string;
   /** Reads `expected.length` records. Throws if a byte differs. */
-  check(where: Where, expected: readonly ReadRecord[]): Promise<void>;
+  check(where: ClientTarget, expected: readonly ReadRecord[]): Promise<void>;
 }
 
 const everything = { nullValues: true, nullKeys: true, nullHeaderValues: true, repeatedHeaders: true, emptyKeys: true };
@@ -128,7 +128,7 @@ function sameRecords(actual: readonly ReadRecord[], expected: readonly ReadRecor
 /**
  * Reads a partition with librdkafka's Python client. Also returns the timestamps, which text producers cannot choose.
  */
-export async function readByConfluent(where: Where, count: number): Promise<ReadRecord[]> {
+export async function readByConfluent(where: ClientTarget, count: number): Promise<ReadRecord[]> {
   const script = join(import.meta.dirname, "..", "..", "clients", "confluent.py");
   const result = await run(paths.python, [
     script,
@@ -169,7 +169,7 @@ function asCString(bytes: Buffer): Buffer {
 }
 
 /** Compares what kcat and ConsoleConsumer print with the expected bytes. */
-function samePrint(actual: Buffer, expected: Buffer, where: Where): void {
+function samePrint(actual: Buffer, expected: Buffer, where: ClientTarget): void {
   if (actual.equals(expected)) return;
   let at = 0;
   while (at < actual.length && actual[at] === expected[at]) at++;

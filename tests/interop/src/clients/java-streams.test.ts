@@ -15,7 +15,7 @@ import { buildRecordBatch } from "@samsa/protocol/records";
 import { type Daemon, run, startDaemon } from "../processes.ts";
 import { createTopics } from "../requests/admin.ts";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
-import { ask } from "../requests/raw-coordinators.ts";
+import { sendRequest } from "../requests/raw-coordinators.ts";
 import { produce } from "../requests/raw-log-requests.ts";
 import {
   brokerUnderTest,
@@ -160,7 +160,7 @@ async function endOffset(topic: string, isolationLevel: 0 | 1): Promise<number> 
   const latest = [{ partitionIndex: 0, timestamp: -1 }];
   // With the default replica id 0 the request would count as a follower's, which ignores the isolation level.
   const consumer = { replicaId: -1, isolationLevel };
-  const answer = await ask(connection, api, { ...consumer, topics: [{ name: topic, partitions: latest }] });
+  const answer = await sendRequest(connection, api, { ...consumer, topics: [{ name: topic, partitions: latest }] });
   return Number(answer.topics[0]?.partitions[0]?.offset);
 }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Consumer, Producer } from "@platformatic/kafka";
 import kafkajs from "kafkajs";
-import type { ProducerClient, ReaderClient, Where } from "./clients.ts";
+import type { ClientTarget, ProducerClient, ReaderClient } from "./clients.ts";
 import { binaryRecords, bytesOf, type ReadRecord } from "./records.ts";
 
 const { Kafka, CompressionTypes, logLevel } = kafkajs;
@@ -84,7 +84,7 @@ const platformaticProducer: ProducerClient = {
 };
 
 /** Reads with the client's low-level fetch, which can read a partition without a group. */
-async function readByPlatformatic(where: Where, count: number): Promise<ReadRecord[]> {
+async function readByPlatformatic(where: ClientTarget, count: number): Promise<ReadRecord[]> {
   const consumer = new Consumer({ clientId: "interop", groupId: "unused", bootstrapBrokers: [where.bootstrap] });
   const read: ReadRecord[] = [];
   try {

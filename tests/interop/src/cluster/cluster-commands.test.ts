@@ -17,7 +17,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { askTools } from "../tools/tool-transcript.ts";
+import { runTools } from "../tools/tool-transcript.ts";
 
 interface Node {
   readonly setup: NodeSetup;
@@ -60,7 +60,7 @@ const refused = async (call: string) => (await samsa(call, { exitCodes: [1] })).
 const json = async <Value>(call: string) => JSON.parse(await said(`${call} --json`)) as Value;
 
 async function kafka(...calls: string[]): Promise<string[]> {
-  return askTools(calls, first());
+  return runTools(calls, first());
 }
 
 interface Topic {

@@ -45,7 +45,7 @@ const timeoutMs = 10_000;
 const readAll = Number.MAX_SAFE_INTEGER;
 
 /** One controller's side of the walk. Every method returns a result that can be compared. */
-export class WalkedController {
+export class RandomWalkController {
   readonly #controller: RawConnection;
   readonly #broker: RawConnection;
   readonly #clusterId: string;
@@ -102,7 +102,7 @@ export class WalkedController {
   /** Tries rising partition epochs until the controller accepts one, because old ones are refused. */
   async alterPartition(
     topic: string,
-    { leader, leaderEpoch }: Pick<Led, "leader" | "leaderEpoch">,
+    { leader, leaderEpoch }: Pick<PartitionLeaderState, "leader" | "leaderEpoch">,
     isr: readonly number[],
   ) {
     for (let partitionEpoch = 0; ; partitionEpoch++) {
@@ -138,7 +138,7 @@ export class WalkedController {
 
   async state(): Promise<{
     reassigning: ListPartitionReassignmentsResponse["topics"];
-    partitions: Record<string, Led>;
+    partitions: Record<string, PartitionLeaderState>;
   }> {
     const names = [...this.#topicIds.keys()].sort();
     if (names.length === 0) return { reassigning: [], partitions: {} };
@@ -168,7 +168,7 @@ export class WalkedController {
 
 const invalidUpdateVersion = 95;
 
-export interface Led {
+export interface PartitionLeaderState {
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
@@ -178,7 +178,7 @@ export interface Led {
 }
 
 /** The result has no replicas if the broker does not know the topic yet. */
-function led(partition: Partition | undefined): Led {
+function led(partition: Partition | undefined): PartitionLeaderState {
   const replicas = partition?.replicaNodes ?? [];
   return {
     leader: partition?.leaderId ?? -1,

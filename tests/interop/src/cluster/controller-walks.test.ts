@@ -16,7 +16,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { type Led, WalkedController } from "./controller-walk.ts";
+import { type PartitionLeaderState, RandomWalkController } from "./controller-walk.ts";
 
 const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
 const walks = Number(process.env.SAMSA_WALKS ?? 4);
@@ -62,15 +62,15 @@ function draws(seed: number): (bound: number) => number {
   };
 }
 
-type Take = (controller: WalkedController) => Promise<unknown>;
+type Take = (controller: RandomWalkController) => Promise<unknown>;
 
 class Walk {
-  readonly #controllers: readonly WalkedController[];
+  readonly #controllers: readonly RandomWalkController[];
   readonly #draw: (bound: number) => number;
   readonly #brokers: readonly number[];
   readonly #topics: readonly string[];
   readonly #story: string[] = [];
-  #partitions: Record<string, Led> = {};
+  #partitions: Record<string, PartitionLeaderState> = {};
   /** Topic → the replicas that its reassignment in progress adds. */
   #adding: ReadonlyMap<string, readonly number[]> = new Map();
 
@@ -79,7 +79,7 @@ class Walk {
     this.#brokers = [1, 2, 3, 4].map((each) => seed * 10 + each);
     this.#topics = ["clean", "unclean"].map((name) => `${name}-${seed}`);
     this.#controllers = sides.map(
-      ({ setup, ...connections }) => new WalkedController({ ...connections, clusterId: setup.clusterId }),
+      ({ setup, ...connections }) => new RandomWalkController({ ...connections, clusterId: setup.clusterId }),
     );
   }
 
@@ -173,7 +173,9 @@ class Walk {
   }
 }
 
-function isShownAlike([ours, theirs]: readonly { readonly partitions: Record<string, Led> }[]): boolean {
+function isShownAlike([ours, theirs]: readonly {
+  readonly partitions: Record<string, PartitionLeaderState>;
+}[]): boolean {
   const isKnown = Object.values(theirs?.partitions ?? {}).every(({ replicas }) => replicas.length > 0);
   return isKnown && isDeepStrictEqual(ours, theirs);
 }

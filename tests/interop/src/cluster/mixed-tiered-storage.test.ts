@@ -11,7 +11,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
 import { tieredProperties } from "../directories/tiered-properties.ts";
 import type { BrokerKind } from "../targets.ts";
-import { patientSettings, RunningCluster } from "./running-cluster.ts";
+import { longTimeoutSettings, RunningCluster } from "./running-cluster.ts";
 
 const kinds = new Map<number, BrokerKind>([
   [1, "samsa"],
@@ -69,7 +69,7 @@ test("Samsa and Apache Kafka brokers share one tiered topic, and all records are
     nodes: kinds.size,
     kinds,
     properties: {
-      ...patientSettings,
+      ...longTimeoutSettings,
       ...tieredProperties(folder),
       "rlmm.config.remote.log.metadata.topic.replication.factor": "3",
     },

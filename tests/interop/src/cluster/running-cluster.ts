@@ -18,7 +18,7 @@ import {
 } from "../targets.ts";
 
 /** Longer timeouts for busy machines, where nodes would otherwise count as failed. */
-export const patientSettings: Readonly<Record<string, string>> = {
+export const longTimeoutSettings: Readonly<Record<string, string>> = {
   "controller.quorum.fetch.timeout.ms": "10000",
   "controller.quorum.election.timeout.ms": "5000",
   "controller.quorum.request.timeout.ms": "10000",

@@ -8,7 +8,7 @@ const timeoutMs = 60_000;
 const pollMs = 50;
 
 /** Fails with the difference if the value does not become the expected one. */
-export async function becomes(read: () => unknown, expected: unknown): Promise<void> {
+export async function eventuallyEquals(read: () => unknown, expected: unknown): Promise<void> {
   const endMs = Date.now() + timeoutMs;
   for (let value = await read(); !isDeepStrictEqual(value, expected); value = await read()) {
     if (Date.now() > endMs) assert.deepEqual(value, expected);
@@ -26,7 +26,7 @@ export async function statusOf(worker: ConnectWorker, name: string): Promise<str
 }
 
 export function statusMatches(worker: ConnectWorker, name: string, pattern: RegExp): Promise<void> {
-  return becomes(async () => {
+  return eventuallyEquals(async () => {
     const status = await statusOf(worker, name);
     return pattern.test(status) ? pattern : status;
   }, pattern);

@@ -4,7 +4,7 @@ import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ConnectWorker, openPlace, textConverter } from "./workers.ts";
+import { type ConnectWorker, openConnectFixture, textConverter } from "./workers.ts";
 
 const arriveMsMax = 60_000;
 
@@ -19,7 +19,7 @@ async function arrived(file: string, lines: readonly string[]): Promise<void> {
 }
 
 test("Samsa's and Apache Kafka's Connect workers resume from each other's offsets", async (context) => {
-  const place = await openPlace(context);
+  const place = await openConnectFixture(context);
   const { folder } = place;
   const [input, output] = [join(folder, "in.txt"), join(folder, "out.txt")];
   const lines: string[] = [];

@@ -5,10 +5,10 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
-import { openPlace } from "./workers.ts";
+import { openConnectFixture } from "./workers.ts";
 
 test("all commands of the Connect CLI kc work with Samsa's worker", async (context) => {
-  const place = await openPlace(context);
+  const place = await openConnectFixture(context);
   const { url, daemon } = await place.startSamsa();
 
   /** Returns what it prints as JSON; undefined for nothing. It prints errors, and ends with 0 all the same. */

@@ -5,7 +5,7 @@ import { Kafka } from "@samsa/client";
 import { makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
 import { CopiedDatabase, eventually, type Services } from "./copied-database.ts";
 import { PostgresServer } from "./postgres-server.ts";
-import { openPlace } from "./workers.ts";
+import { openConnectFixture } from "./workers.ts";
 
 type Create = (ddl: string) => Promise<CopiedDatabase>;
 const cases = new Map<string, (create: Create, services: Services) => Promise<void>>();
@@ -325,7 +325,7 @@ test("a PostgreSQL source writes the expected change events", {
   concurrency: true,
   timeout: 300_000,
 }, async (context) => {
-  const [server, place] = await Promise.all([PostgresServer.start(), openPlace(context)]);
+  const [server, place] = await Promise.all([PostgresServer.start(), openConnectFixture(context)]);
   context.after(() => server.close());
   const kafka = new Kafka({ brokers: place.bootstrap });
   context.after(() => kafka.close());

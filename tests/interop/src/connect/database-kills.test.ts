@@ -15,8 +15,8 @@ import { RunningCluster } from "../cluster/running-cluster.ts";
 import { RestartedProgram } from "../our-client/restarted-program.ts";
 import { freePorts, samsaCommand } from "../targets.ts";
 import { ChangeHistory } from "./change-history.ts";
-import { OtherCopies } from "./other-copies.ts";
 import { PostgresServer } from "./postgres-server.ts";
+import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
 import { lastRow, ShopLoad } from "./shop-load.ts";
 
 const kills = Number(process.env.SAMSA_CONNECT_KILLS ?? 6);
@@ -24,7 +24,7 @@ const patienceMs = 240_000;
 const lookMs = 500;
 
 let database: PostgresServer;
-let others: OtherCopies;
+let others: RedisAndSearchSinks;
 let cluster: RunningCluster;
 let kafka: Kafka;
 let shop: Sql;
@@ -33,7 +33,7 @@ let worker: RestartedProgram;
 let connectUrl: string;
 
 before(async () => {
-  [database, others] = await Promise.all([PostgresServer.start(), OtherCopies.start()]);
+  [database, others] = await Promise.all([PostgresServer.start(), RedisAndSearchSinks.start()]);
   cluster = await RunningCluster.start({ nodes: 1 });
   kafka = new Kafka({ brokers: cluster.bootstrap });
   const admin = database.connect("postgres");

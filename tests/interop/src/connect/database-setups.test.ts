@@ -11,9 +11,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import type { Sql } from "postgres";
-import { OtherCopies } from "./other-copies.ts";
 import { PostgresServer } from "./postgres-server.ts";
-import { type ConnectWorker, openPlace } from "./workers.ts";
+import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
+import { type ConnectWorker, openConnectFixture } from "./workers.ts";
 
 const seed = Number(process.env.SAMSA_SEED ?? 1);
 const setupCount = Number(process.env.SAMSA_SETUPS ?? 1);
@@ -92,7 +92,7 @@ function comparable(documents: readonly Document[]): string[] {
 
 interface Services {
   readonly server: PostgresServer;
-  readonly others: OtherCopies;
+  readonly others: RedisAndSearchSinks;
   readonly worker: ConnectWorker;
 }
 
@@ -159,12 +159,12 @@ test("each sink's copy equals its source database, with random setups and DDL", 
   timeout: setupCount * 300_000,
 }, async (context) => {
   context.diagnostic(`SAMSA_SEED=${seed}`);
-  const [server, others] = await Promise.all([PostgresServer.start(), OtherCopies.start()]);
+  const [server, others] = await Promise.all([PostgresServer.start(), RedisAndSearchSinks.start()]);
   context.after(() => others.close());
   const admin = server.connect("postgres");
   context.after(() => admin.end({ timeout: 0 }).then(() => server.close()));
   await admin.unsafe("CREATE ROLE reader LOGIN REPLICATION");
-  const worker = await (await openPlace(context)).startSamsa();
+  const worker = await (await openConnectFixture(context)).startSamsa();
   for (const [index, setup] of fc.sample(setups, { seed, numRuns: setupCount }).entries()) {
     context.diagnostic(JSON.stringify({ ...setup, steps: undefined }));
     for (const name of [`shop${index}`, `shop${index}_copy`]) await admin.unsafe(`CREATE DATABASE ${name}`);

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { comparable, readTopic } from "./debezium-records.ts";
 import { MariadbServer } from "./mariadb-server.ts";
-import { openPlace } from "./workers.ts";
+import { openConnectFixture } from "./workers.ts";
 
 let server: MariadbServer;
 before(async () => {
@@ -60,7 +60,7 @@ test("Samsa's MariaDB source writes the same records as Debezium", { timeout: 60
   context.after(() => sql.destroy());
   await sql.query(`CREATE DATABASE shop; USE shop; SET time_zone = '+00:00'; ${tables}`);
   for (const statement of first) await sql.query(statement);
-  const place = await openPlace(context);
+  const place = await openConnectFixture(context);
   const [samsa, kafka] = await Promise.all([place.startSamsa(), place.startKafka("java")]);
   await samsa.ask("POST", "/connectors", { name: "ours", config: configOf("ours", 7001, place.bootstrap) });
   await kafka.ask("POST", "/connectors", { name: "theirs", config: configOf("theirs", 7002, place.bootstrap) });
@@ -88,7 +88,7 @@ test("Samsa's MariaDB source and Debezium resume from each other's offsets", { t
     for (let count = 0; count < 5; count++) await sql.query("INSERT INTO counted VALUES (), ()");
     rows += 10;
   };
-  const place = await openPlace(context);
+  const place = await openConnectFixture(context);
   const client = new Kafka({ brokers: place.bootstrap });
   context.after(() => client.close());
   const ids = async () =>

@@ -5,7 +5,7 @@ import { Kafka } from "@samsa/client";
 import type { Sql } from "postgres";
 import { comparable, readTopic } from "./debezium-records.ts";
 import { PostgresServer } from "./postgres-server.ts";
-import { type ConnectPlace, type ConnectWorker, openPlace } from "./workers.ts";
+import { type ConnectFixture, type ConnectWorker, openConnectFixture } from "./workers.ts";
 
 let server: PostgresServer;
 before(async () => {
@@ -86,7 +86,7 @@ test("Samsa's PostgreSQL source writes the same records as Debezium", { timeout:
   const change = (statement: string) =>
     sql.begin((begun) => begun.unsafe(`SET LOCAL search_path TO shop, public; ${statement}`));
   for (const statement of [row(1), ...first]) await change(statement);
-  const place = await openPlace(context);
+  const place = await openConnectFixture(context);
   const [samsa, kafka] = await Promise.all([place.startSamsa(), place.startKafka("java")]);
   await samsa.ask("POST", "/connectors", { name: "ours", config: configOf("every_type", "ours") });
   await kafka.ask("POST", "/connectors", { name: "theirs", config: configOf("every_type", "theirs") });
@@ -118,7 +118,7 @@ test("Samsa's PostgreSQL source and Debezium resume from each other's offsets", 
       await sql.unsafe("INSERT INTO shop.counted SELECT FROM generate_series(1, 2)");
     rows += 10;
   };
-  const place: ConnectPlace = await openPlace(context);
+  const place: ConnectFixture = await openConnectFixture(context);
   const client = new Kafka({ brokers: place.bootstrap });
   context.after(() => client.close());
   const ids = async () =>

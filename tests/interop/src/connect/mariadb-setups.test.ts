@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import type { Connection, RowDataPacket } from "mysql2/promise";
-import { becomes, statusMatches, statusOf } from "./conditions.ts";
+import { eventuallyEquals, statusMatches, statusOf } from "./conditions.ts";
 import { MariadbServer } from "./mariadb-server.ts";
-import { type ConnectWorker, openPlace } from "./workers.ts";
+import { type ConnectWorker, openConnectFixture } from "./workers.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -64,7 +64,7 @@ class Shop {
   /** Returns a function for the envelopes so far, each as its operation, its key's columns and its `id`. */
   async follow(table: string): Promise<() => string[]> {
     const topic = `${this.name}.${this.name}.${table}`;
-    await becomes(async () => (await kafka.admin().topics.list()).some(({ name }) => name === topic), true);
+    await eventuallyEquals(async () => (await kafka.admin().topics.list()).some(({ name }) => name === topic), true);
     const consumer = kafka.consumer({ topics: topic, from: "earliest", isolation: "read_committed" });
     this.#context.after(() => consumer.close());
     const changes: string[] = [];
@@ -96,7 +96,7 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
     await shop.add(as("app"));
     const changes = await shop.follow("t");
     await shop.sql.query("INSERT INTO t VALUES (2)");
-    await becomes(() => changes().map((change) => change.slice(1)), ["(id)1", "(id)2"]);
+    await eventuallyEquals(() => changes().map((change) => change.slice(1)), ["(id)1", "(id)2"]);
   },
 
   async "the status names a key that a unique index has redefined"(context) {
@@ -104,7 +104,7 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
     await shop.add();
     const changes = await shop.follow("t");
     await shop.sql.query("INSERT INTO t VALUES (2)");
-    await becomes(() => changes().length, 2);
+    await eventuallyEquals(() => changes().length, 2);
     await statusMatches(worker, shop.name, /^RUNNING$/);
     await shop.stop();
     await shop.sql.query("CREATE UNIQUE INDEX by_id ON t (id); UPDATE t SET id = 3 WHERE id = 2");
@@ -117,13 +117,13 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
     await shop.add({ "table.include.list": "early.t" });
     await statusMatches(worker, shop.name, /^RUNNING No table matches/);
     await shop.sql.query(keyed("t", 1));
-    await becomes(await shop.follow("t"), ["c(id)1"]);
+    await eventuallyEquals(await shop.follow("t"), ["c(id)1"]);
     await statusMatches(worker, shop.name, /^RUNNING$/);
     await shop.sql.query("ALTER TABLE t ADD n int DEFAULT 7; CREATE OR REPLACE TABLE t (id int); DROP TABLE t");
     const all = /^RUNNING .*early.t was dropped.*early.t was truncated or replaced.*may have changed values/s;
     await statusMatches(worker, shop.name, all);
     const offsets = async () => JSON.stringify(await shop.request("GET", "offsets")).includes("was dropped");
-    await becomes(offsets, true);
+    await eventuallyEquals(offsets, true);
     await shop.stop();
     await shop.request("PUT", "resume");
     await statusMatches(worker, shop.name, all);
@@ -141,10 +141,10 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
       );
     const temporary = "CREATE TEMPORARY TABLE s (id int); INSERT INTO s VALUES (1); DROP TEMPORARY TABLE s";
     await logged(`UPDATE other.a x SET x.id = 2; ${temporary}`, 2);
-    await becomes(changes, ["r(id)1", "c(id)2"]);
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
     assert.equal(await statusOf(worker, shop.name), "RUNNING");
     await logged("UPDATE other.a JOIN t USING (id) SET a.id = 3; INSERT INTO other.b VALUES (2)", 3);
-    await becomes(changes, ["r(id)1", "c(id)2", "c(id)3"]);
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3"]);
     await statusMatches(worker, shop.name, /^RUNNING A statement on other\.b is logged without its rows/);
     await logged("UPDATE t x SET x.id = 9 WHERE id = 1", 4);
     await statusMatches(worker, shop.name, /^FAILED.*A change of logged\.t is logged as a statement/);
@@ -155,22 +155,22 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
     const settings = { "connector.class": "mariadb", url: server.url("moved"), "skipped.operations": "none" };
     await shop.add({ ...settings, "table.exclude.list": "moved.added,moved.next" });
     const changes = await shop.follow("t");
-    await becomes(changes, ["r(id)1"]);
+    await eventuallyEquals(changes, ["r(id)1"]);
     await shop.sql.query("RENAME TABLE t TO old, next TO t; INSERT INTO t VALUES (4)");
-    await becomes(
+    await eventuallyEquals(
       () => changes().filter((change) => change !== "c(id)4" && change !== "r(id)4"),
       ["r(id)1", "t()", "r(id)3"],
     );
-    await becomes(() => changes().some((change) => change.endsWith("4")), true);
+    await eventuallyEquals(() => changes().some((change) => change.endsWith("4")), true);
     const old = await shop.follow("old");
-    await becomes(old, ["r(id)1"]);
+    await eventuallyEquals(old, ["r(id)1"]);
     await shop.stop();
     await shop.sql.query("INSERT INTO old VALUES (5); ALTER TABLE old RENAME COLUMN id TO code, RENAME TO older");
     await shop.request("PUT", "config", settings);
     await shop.request("PUT", "resume");
-    await becomes(old, ["r(id)1", "c(id)5"]);
-    await becomes(await shop.follow("older"), ["r(code)", "r(code)"]);
-    await becomes(await shop.follow("added"), ["r(id)2"]);
+    await eventuallyEquals(old, ["r(id)1", "c(id)5"]);
+    await eventuallyEquals(await shop.follow("older"), ["r(code)", "r(code)"]);
+    await eventuallyEquals(await shop.follow("added"), ["r(id)2"]);
   },
 
   async "a restarted snapshot deletes the rows of its first attempt that no longer exist"(context) {
@@ -181,8 +181,8 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
     await shop.sql.query("UPDATE t SET id = 2; UPDATE keyless SET id = 2");
     await shop.add({}, "STOPPED");
     await shop.resumeAt({ ...interrupted, samsa_prepared: "[]", samsa_unfinished: tables, samsa_begun: tables });
-    await becomes(await shop.follow("t"), ["d(id)1", "c(id)2", "r(id)2"]);
-    await becomes(await shop.follow("keyless"), ["t()", "r()2"]);
+    await eventuallyEquals(await shop.follow("t"), ["d(id)1", "c(id)2", "r(id)2"]);
+    await eventuallyEquals(await shop.follow("keyless"), ["t()", "r()2"]);
   },
 
   async "a system-versioned table keeps its key after an offset of the first release"(context) {
@@ -192,13 +192,13 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
     await shop.resumeAt(await shop.position());
     await shop.sql.query("INSERT INTO t VALUES (1)");
     const changes = await shop.follow("t");
-    await becomes(changes, ["c(id,row_end)1"]);
+    await eventuallyEquals(changes, ["c(id,row_end)1"]);
     await shop.stop();
     await shop.request("PUT", "resume");
     await shop.sql.query("INSERT INTO t VALUES (2)");
-    await becomes(changes, ["c(id,row_end)1", "c(id,row_end)2"]);
+    await eventuallyEquals(changes, ["c(id,row_end)1", "c(id,row_end)2"]);
     await shop.sql.query(`${versioned("later")}; INSERT INTO later VALUES (1); DELETE FROM later`);
-    await becomes(await shop.follow("later"), ["c(id)1", "d(id)1"]);
+    await eventuallyEquals(await shop.follow("later"), ["c(id)1", "d(id)1"]);
   },
 
   async "a transaction above 32 MB is written once, without its rolled-back rows"(context) {
@@ -209,22 +209,22 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
     await shop.sql.query(`BEGIN; INSERT INTO t SELECT seq, REPEAT('x', 500000) FROM seq_1_to_70;
       SAVEPOINT s; INSERT INTO t VALUES (99, ''); CREATE TEMPORARY TABLE scratch (a int); ROLLBACK TO s; COMMIT;
       INSERT INTO t VALUES (71, '')`);
-    await becomes(changes, ["r(id)0", ...Array.from({ length: 71 }, (_, at) => `c(id)${at + 1}`)]);
+    await eventuallyEquals(changes, ["r(id)0", ...Array.from({ length: 71 }, (_, at) => `c(id)${at + 1}`)]);
   },
 
   async "after RESET MASTER the connector fails, even if the new binlog has its GTID"(context) {
     const shop = await Shop.create(context, "restarted", `RESET MASTER; ${keyed("t", 1)}`);
     await shop.add();
     const changes = await shop.follow("t");
-    await becomes(changes, ["r(id)1"]);
+    await eventuallyEquals(changes, ["r(id)1"]);
     await shop.stop();
     // A later file is no sign of another binlog.
     await shop.sql.query("FLUSH BINARY LOGS; INSERT INTO t VALUES (2)");
     await shop.request("PUT", "resume");
-    await becomes(changes, ["r(id)1", "c(id)2"]);
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
     await shop.stop();
     const dumps = "SELECT 1 FROM information_schema.PROCESSLIST WHERE COMMAND = 'Binlog Dump'";
-    await becomes(async () => (await shop.sql.query(dumps))[0], []);
+    await eventuallyEquals(async () => (await shop.sql.query(dumps))[0], []);
     // Files have their time in seconds.
     await shop.sql.query("DO SLEEP(1); RESET MASTER; FLUSH BINARY LOGS");
     await shop.sql.query([3, 4, 5, 6, 7].map((id) => `INSERT INTO t VALUES (${id})`).join(";"));
@@ -234,7 +234,7 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
 };
 
 test("a MariaDB source handles unusual setups and DDL", { timeout: 600_000 }, async (context) => {
-  const [started, place] = await Promise.all([MariadbServer.start(), openPlace(context)]);
+  const [started, place] = await Promise.all([MariadbServer.start(), openConnectFixture(context)]);
   server = started;
   context.after(() => server.close());
   worker = await place.startSamsa();

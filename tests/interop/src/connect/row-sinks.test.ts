@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { becomes, statusMatches, statusOf } from "./conditions.ts";
-import { OtherCopies } from "./other-copies.ts";
-import { type ConnectWorker, openPlace } from "./workers.ts";
+import { eventuallyEquals, statusMatches, statusOf } from "./conditions.ts";
+import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
+import { type ConnectWorker, openConnectFixture } from "./workers.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -17,7 +17,7 @@ interface Change {
   readonly columns?: string;
 }
 
-let copies: OtherCopies;
+let copies: RedisAndSearchSinks;
 let worker: ConnectWorker;
 let kafka: Kafka;
 
@@ -85,7 +85,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       Object.values(await documents("table_typed"))
         .map((each) => (each as Fields).title)
         .sort();
-    await becomes(titles, ["2024-01-01", "Dune"]);
+    await eventuallyEquals(titles, ["2024-01-01", "Dune"]);
     const types = { id: "text", weight: "double", price: "double", title: "text", day: "date", at: "date" };
     assert.deepEqual(await fieldTypes("table_typed"), types);
     const filter = ["day", "at"].map((field) => ({ range: { [field]: { gte: "2024-01-01" } } }));
@@ -101,7 +101,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await search("PUT", "kept", { mappings: { _meta: { samsa_topics: { "db.kept": { topicId, number: 1 } } } } });
     await search("PUT", `kept/_doc/x:y:z?version_type=external&version=${2 ** 42 + 1}`, { ...key, price: "1.00" });
     await add("kept", "opensearch", "db.kept");
-    await becomes(() => documents("kept"), { "x:y:z": change("2.00").after });
+    await eventuallyEquals(() => documents("kept"), { "x:y:z": change("2.00").after });
     assert.equal((await search<Fields>("GET", "kept/_doc/x:y:z"))._version, 2 ** 42 + 2);
     assert.deepEqual(await fieldTypes("kept"), { a: "text", b: "text", price: "text", weight: "double" });
   },
@@ -110,13 +110,13 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await send("a.users", [row(3), { op: "d", key: { id: 3 } }, row(1)]);
     const kinds = ["redis", "opensearch"] as const;
     for (const kind of kinds) await add(`${kind}-a`, kind, "a.users");
-    await becomes(() => copies.rowsInRedis("users"), ["1 0"]);
-    await becomes(() => copies.rowsInSearch("users"), ["1 0"]);
+    await eventuallyEquals(() => copies.rowsInRedis("users"), ["1 0"]);
+    await eventuallyEquals(() => copies.rowsInSearch("users"), ["1 0"]);
     for (const kind of kinds) assert.equal(await statusOf(worker, `${kind}-a`), "RUNNING");
     await send("b.users", [row(1, 5), row(2)]);
     for (const kind of kinds) await add(kind, kind, "b.users");
-    await becomes(() => copies.rowsInRedis("users"), ["1 5", "2 0"]);
-    await becomes(() => copies.rowsInSearch("users"), ["1 5", "2 0"]);
+    await eventuallyEquals(() => copies.rowsInRedis("users"), ["1 5", "2 0"]);
+    await eventuallyEquals(() => copies.rowsInSearch("users"), ["1 5", "2 0"]);
     for (const kind of kinds) await statusMatches(worker, kind, /^RUNNING The topics a.users and b.users write to/);
     await send("a.users", [{ op: "t" }]);
     await statusMatches(worker, "redis-a", /^RUNNING .* the topic b.users may have such keys/);
@@ -126,35 +126,35 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
   async "a row that moves to a new partition with lower offsets is still written"() {
     await send("db.grown", [row(2), row(1)]);
     await add("grown", "opensearch", "db.grown");
-    await becomes(async () => Object.keys(await documents("grown")).length, 2);
+    await eventuallyEquals(async () => Object.keys(await documents("grown")).length, 2);
     await kafka.admin().topics.addPartitions([{ name: "db.grown", partitions: 2 }]);
     await send("db.grown", [
       { ...row(1, 5), partition: 1 },
       { op: "d", key: { id: 2 }, partition: 1 },
     ]);
     await worker.ask("POST", "/connectors/grown/restart?includeTasks=true");
-    await becomes(() => copies.rowsInSearch("grown"), ["1 5"]);
+    await eventuallyEquals(() => copies.rowsInSearch("grown"), ["1 5"]);
   },
 
   async "a truncate record deletes only its own documents and keys"() {
     await send("db.keyless", [{ after: { id: 1 } }, { op: "t" }, { after: { id: 2 } }]);
     await send("db.keyed", [row(7)]);
     await add("mixed", "opensearch", "db.keyed", { "index.format": "mixed" });
-    await becomes(async () => Object.keys(await documents("mixed")), ["7"]);
+    await eventuallyEquals(async () => Object.keys(await documents("mixed")), ["7"]);
     await add("mixed", "opensearch", "db.keyed,db.keyless", { "index.format": "mixed" });
-    await becomes(async () => Object.keys(await documents("mixed")).sort(), ["7", "db.keyless-0-2"]);
+    await eventuallyEquals(async () => Object.keys(await documents("mixed")).sort(), ["7", "db.keyless-0-2"]);
     await send("db.keyless", [{ op: "d" }]);
     await statusMatches(worker, "mixed", /^RUNNING The table of db.keyless has no key/);
     await send("db.emptied", [row(1), { op: "t" }, row(2)]);
     for (const kind of ["redis", "opensearch"] as const) await add(`emptied-${kind}`, kind, "db.emptied");
-    await becomes(async () => Object.keys(await documents("emptied")), ["2"]);
-    await becomes(() => copies.rowsInRedis("emptied"), ["2 0"]);
+    await eventuallyEquals(async () => Object.keys(await documents("emptied")), ["2"]);
+    await eventuallyEquals(() => copies.rowsInRedis("emptied"), ["2 0"]);
     assert.equal(await statusOf(worker, "emptied-redis"), "RUNNING");
   },
 };
 
 test("the Redis and OpenSearch sinks keep copies of a topic's rows", { timeout: 600_000 }, async (context) => {
-  const [started, place] = await Promise.all([OtherCopies.start(), openPlace(context)]);
+  const [started, place] = await Promise.all([RedisAndSearchSinks.start(), openConnectFixture(context)]);
   copies = started;
   context.after(() => copies.close());
   worker = await place.startSamsa();

@@ -16,10 +16,10 @@ import { FakeRegistry } from "@samsa/registry/testing";
 import { isNested, type PlainObject, parseExactJson, printJson, typesHeaderName } from "@samsa/values";
 import type { Sql } from "postgres";
 import { startNode } from "samsa";
-import { becomes } from "./conditions.ts";
+import { eventuallyEquals } from "./conditions.ts";
 import { type Encodings, extremeRecords, extremeRows, isEqual } from "./extreme-rows.ts";
-import { OtherCopies } from "./other-copies.ts";
 import { PostgresServer } from "./postgres-server.ts";
+import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -31,7 +31,7 @@ interface Sink {
 interface Services {
   readonly opened: TestWorker;
   readonly sinks: Readonly<Record<string, Sink>>;
-  readonly copies: OtherCopies;
+  readonly copies: RedisAndSearchSinks;
   readonly sql: Sql;
   readonly registryUrl: string;
 }
@@ -79,7 +79,7 @@ async function rowsInPostgres(sql: Sql, table: string): Promise<PlainObject[]> {
 }
 
 async function start(context: TestContext): Promise<Services> {
-  const [server, copies, node] = await Promise.all([PostgresServer.start(), OtherCopies.start(), startNode()]);
+  const [server, copies, node] = await Promise.all([PostgresServer.start(), RedisAndSearchSinks.start(), startNode()]);
   const sql = server.connect("postgres");
   const folder = mkdtempSync(join(tmpdir(), "samsa-values-"));
   const received = new Map<string, PlainObject[]>();
@@ -148,7 +148,7 @@ async function run({ worker, kafka }: TestWorker, name: string, config: Settings
     const { records = 0, skipped = 0 } = worker.counts(name)[0] ?? {};
     return records + skipped === count || worker.storage.statuses.tasks(name).get(0)?.trace;
   };
-  await becomes(progress, true);
+  await eventuallyEquals(progress, true);
   const letters = new Map<unknown, string>();
   const skipped = worker.counts(name)[0]?.skipped ?? 0;
   if (skipped === 0) return letters;
@@ -176,7 +176,7 @@ async function checkExtremes({ opened, sinks }: Services, topic: string, encodin
       { "connector.class": kind, topics: topic, ...converter, ...settings(topic) },
       count,
     );
-    await becomes(async () => (await rows(topic)).length, count - refused.size);
+    await eventuallyEquals(async () => (await rows(topic)).length, count - refused.size);
     const stored = new Map((await rows(topic)).map((row) => [row.id, row]));
     const isPostgres = kind === "postgresql-sink";
     for (const row of expected) {
@@ -247,7 +247,7 @@ async function checkTable(
     INSERT INTO shop.${table} SELECT g, 12.30, '2026-02-28', '2026-02-28 08:06:05.123456Z', '\\xff00', ${large} FROM generate_series(1, 2) g`);
   const own = { ...sinks["postgresql-sink"]?.settings(""), "table.include.list": `shop.${table}` };
   await opened.worker.configure(table, { "connector.class": "postgresql", ...own, ...settings[0] });
-  await becomes(() => opened.worker.counts(table)[0]?.records, 2);
+  await eventuallyEquals(() => opened.worker.counts(table)[0]?.records, 2);
   await sql.unsafe(`UPDATE shop.${table} SET price = 9 WHERE id = 1; DELETE FROM shop.${table} WHERE id = 2`);
   const kinds = ["postgresql-sink", "redis", "opensearch"];
   for (const kind of kinds) {
@@ -259,17 +259,17 @@ async function checkTable(
     const types = "pg_typeof(id), pg_typeof(price), pg_typeof(day), pg_typeof(at), pg_typeof(data)";
     return (await sql.unsafe(`SELECT (t, ${types})::text AS row FROM ${name} t`).catch(() => [])).map(({ row }) => row);
   };
-  await becomes(() => rowsOf(`public.${table}`), await rowsOf(`shop.${table}`));
+  await eventuallyEquals(() => rowsOf(`public.${table}`), await rowsOf(`shop.${table}`));
   const [{ body } = { body: "" }] = await sql.unsafe(`SELECT body FROM shop.${table}`);
   const expected = { id: 1, price: "9.00", day: "2026-02-28", at: "2026-02-28T08:06:05.123456Z", data: "ff00", body };
-  await becomes(() => copies.documentsInSearch(table), [expected]);
+  await eventuallyEquals(() => copies.documentsInSearch(table), [expected]);
   const inRange = await fetch(
     `${copies.searchUrl}/${table}/_count?q=price:[8.5 TO 10] AND day:[2026-02-01 TO 2026-03-01]`,
   );
   assert.equal(((await inRange.json()) as PlainObject).count, 1);
   // Without the envelope, Redis has the day as the record has it.
   const day = "transforms" in settings[0] ? "2026-02-28Z" : expected.day;
-  await becomes(() => copies.documentsInRedis(table), [{ ...expected, day }]);
+  await eventuallyEquals(() => copies.documentsInRedis(table), [{ ...expected, day }]);
   for (const name of [table, ...kinds.map((kind) => `${table}-${kind}`)]) await opened.worker.delete(name);
 }
 

@@ -40,7 +40,7 @@ function workerAt(port: number, daemon: Daemon): ConnectWorker {
 }
 
 /** A broker, a folder that connectors may use, and workers that end together with the test. */
-export interface ConnectPlace {
+export interface ConnectFixture {
   readonly folder: string;
   readonly bootstrap: string;
   startSamsa(): Promise<ConnectWorker>;
@@ -48,7 +48,7 @@ export interface ConnectPlace {
   startKafka(group?: string): Promise<ConnectWorker>;
 }
 
-export async function openPlace(context: TestContext): Promise<ConnectPlace> {
+export async function openConnectFixture(context: TestContext): Promise<ConnectFixture> {
   const setup = await setUpNode();
   const broker = await startBroker(brokerUnderTest, setup);
   const folder = join(setup.directory, "files");

@@ -17,12 +17,12 @@ import { describeLogDirsResponse } from "@samsa/protocol/messages/describe-log-d
 import { createTopics } from "../requests/admin.ts";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
 import {
-  askKafkaTool,
   brokerUnderTest,
   kafkaTool,
   type NodeSetup,
   type RunningBroker,
   removeSetup,
+  runKafkaTool,
   setUpNode,
   startBroker,
 } from "../targets.ts";
@@ -60,12 +60,12 @@ after(async () => {
 });
 
 const server = () => ["--bootstrap-server", setup.bootstrap];
-const topics = (...args: string[]) => askKafkaTool("org.apache.kafka.tools.TopicCommand", [...server(), ...args]);
+const topics = (...args: string[]) => runKafkaTool("org.apache.kafka.tools.TopicCommand", [...server(), ...args]);
 
 /** An undefined `value` removes the key. */
 async function alter(value: string | undefined, way: readonly string[]) {
   const change = value === undefined ? ["--delete-config", "cordoned.log.dirs"] : ["--add-config", value];
-  return askKafkaTool("kafka.admin.ConfigCommand", [...way, "--alter", ...["--entity-type", "brokers"], ...change]);
+  return runKafkaTool("kafka.admin.ConfigCommand", [...way, "--alter", ...["--entity-type", "brokers"], ...change]);
 }
 
 const ofBroker = (way = server()) => [...way, "--entity-name", "1"];
@@ -120,10 +120,10 @@ test("a statically cordoned log directory is reported and gets no new replicas",
   );
   await become({ first: { isCordoned: false, topics: ["a", "b", "c"] }, second: { isCordoned: true, topics: [] } });
   // kafka-log-dirs 4.3.1 does not print which directories are cordoned, but it can read the new response.
-  const described = await askKafkaTool("org.apache.kafka.tools.LogDirsCommand", [...server(), "--describe"]);
+  const described = await runKafkaTool("org.apache.kafka.tools.LogDirsCommand", [...server(), "--describe"]);
   const paths = [...described.text.matchAll(/"logDir":"([^"]+)"/g)].map(([, path]) => path);
   assert.deepEqual(paths.sort(), [first, second], described.text);
-  const config = await askKafkaTool("kafka.admin.ConfigCommand", [
+  const config = await runKafkaTool("kafka.admin.ConfigCommand", [
     ...ofBroker(),
     "--describe",
     "--all",
@@ -148,7 +148,7 @@ test("a directory cordoned with kafka-configs keeps its replicas, and new ones g
     input: "still taken\n",
   });
   assert.equal(produced.exitCode, 0, produced.stderr);
-  const offsets = await askKafkaTool("org.apache.kafka.tools.GetOffsetShell", [...server(), "--topic", "a"]);
+  const offsets = await runKafkaTool("org.apache.kafka.tools.GetOffsetShell", [...server(), "--topic", "a"]);
   assert.match(offsets.text, /^a:0:1$/m);
 });
 

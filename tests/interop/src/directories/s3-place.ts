@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { FaultyProxy } from "../our-client/faulty-proxy.ts";
 import { S3Server } from "../tables/s3-server.ts";
 
-export class Place {
+export class S3Fixture {
   readonly server: S3Server;
   readonly network: FaultyProxy;
 
@@ -14,9 +14,9 @@ export class Place {
     this.network = network;
   }
 
-  static async start(): Promise<Place> {
+  static async start(): Promise<S3Fixture> {
     const server = await S3Server.start();
-    return new Place(server, await FaultyProxy.listen(server.port));
+    return new S3Fixture(server, await FaultyProxy.listen(server.port));
   }
 
   /** The folder that has the objects. */

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
 import { type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
-import { Place } from "./s3-place.ts";
+import { S3Fixture } from "./s3-place.ts";
 
 const partitions = [0, 1] as const;
 const padding = "v".repeat(1000);
@@ -39,7 +39,7 @@ export interface TieredKills {
 export async function surviveKills({ kills, store, tell }: TieredKills): Promise<void> {
   const open = new AsyncDisposableStack();
   await using _ = open;
-  const place = store === "s3" ? await Place.start() : undefined;
+  const place = store === "s3" ? await S3Fixture.start() : undefined;
   open.defer(() => place?.close());
   const folder = place?.folder ?? mkdtempSync(join(tmpdir(), "samsa-store-"));
   open.defer(() => rmSync(folder, { recursive: true, force: true }));

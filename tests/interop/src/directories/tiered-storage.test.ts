@@ -20,7 +20,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { Place } from "./s3-place.ts";
+import { S3Fixture } from "./s3-place.ts";
 import { surviveKills } from "./tiered-kills.ts";
 import { tieredProperties } from "./tiered-properties.ts";
 
@@ -85,7 +85,7 @@ async function compareDumps({ logDirectory }: NodeSetup): Promise<void> {
 }
 
 test("Samsa and Apache Kafka both read and extend a tiered topic that is mostly in the object store", async () => {
-  const place = await Place.start();
+  const place = await S3Fixture.start();
   const setup = await setUpNode({
     quorum: "standalone",
     formatBy: "samsa",

@@ -19,14 +19,20 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { areShared, Feed, partitions } from "./group-feed.ts";
-import { type Balance, type Member, type MemberClient, MemberGroup, quickGroups } from "./group-members.ts";
+import { arePartitionsDistributed, PacedProducer, partitions } from "./group-feed.ts";
+import {
+  type AssignmentStrategy,
+  fastGroupSettings,
+  type Member,
+  type MemberClient,
+  MemberGroup,
+} from "./group-members.ts";
 
 let setup: NodeSetup;
 let broker: RunningBroker;
 
 before(async () => {
-  setup = await setUpNode({ properties: quickGroups });
+  setup = await setUpNode({ properties: fastGroupSettings });
   broker = await startBroker(brokerUnderTest, setup);
 });
 
@@ -88,7 +94,7 @@ function ownedTwice(members: Iterable<Member>): number[] {
 /** `says`: whether all members report revoked partitions at once. */
 async function walk(
   group: MemberGroup,
-  balance: Balance,
+  balance: AssignmentStrategy,
   steps: readonly Step[],
   { says = true }: { readonly says?: boolean } = {},
 ): Promise<void> {
@@ -111,7 +117,7 @@ async function walk(
       members.delete(name);
       await (what === "leaves" ? member?.leave() : member?.kill());
     }
-    await group.until(`${step}: the partitions are shared`, () => areShared([...members.values()]));
+    await group.until(`${step}: the partitions are shared`, () => arePartitionsDistributed([...members.values()]));
     assert.deepEqual(doubles, [], `owned twice\n${group}`);
   }
 }
@@ -124,7 +130,7 @@ describe("in a group of Samsa's and other clients, each partition has one consum
       const topic = `strangers-${balance}`;
       await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
       const group = new MemberGroup(setup.bootstrap, topic);
-      const feed = new Feed(setup.bootstrap, topic, group);
+      const feed = new PacedProducer(setup.bootstrap, topic, group);
       try {
         feed.start();
         await walk(group, balance, drawnSteps > 0 ? drawSteps() : shortList);
@@ -153,7 +159,7 @@ describe("a group migrates from another client to Samsa's and back, one instance
       const topic = `moving-${client.replace(/\W/g, "")}`;
       await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
       const group = new MemberGroup(setup.bootstrap, topic);
-      const feed = new Feed(setup.bootstrap, topic, group);
+      const feed = new PacedProducer(setup.bootstrap, topic, group);
       try {
         feed.start();
         await walk(group, "default", move, { says: client !== "@platformatic/kafka" });

@@ -20,8 +20,14 @@ import {
 } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
-import { ask, findCoordinator } from "../requests/raw-coordinators.ts";
-import { ConsumerMember, commitOffsets, joinClassicGroup, nobody, settle } from "../requests/raw-groups.ts";
+import { findCoordinator, sendRequest } from "../requests/raw-coordinators.ts";
+import {
+  ConsumerMember,
+  commitOffsets,
+  emptyMember,
+  joinClassicGroup,
+  waitForStableGroup,
+} from "../requests/raw-groups.ts";
 import { TransactionalProducer } from "../requests/raw-transactions.ts";
 import { writeShareStates } from "./share-state-history.ts";
 
@@ -40,7 +46,7 @@ const shareHeartbeat = { request: shareGroupHeartbeatRequest, response: shareGro
 const streamsHeartbeat = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse, version: 0 };
 
 async function idOf(connection: RawConnection, topic: string): Promise<string> {
-  const { topics } = await ask(connection, metadata, { topics: [{ name: topic }] });
+  const { topics } = await sendRequest(connection, metadata, { topics: [{ name: topic }] });
   return topics[0]?.topicId ?? "";
 }
 
@@ -52,13 +58,13 @@ export async function writeGroupsAndTransactions(bootstrap: string, topic: strin
   const connection = await openRawConnection(bootstrap);
   const classic = await joinClassicGroup(connection, "classic", { topic, partitions: [0, 1] });
   await commitOffsets(connection, classic, [{ topic, partition: 0, offset: 3, metadata: 'größer "als"' }]);
-  await commitOffsets(connection, { groupId: "simple", ...nobody }, [{ topic, partition: 1, offset: 1 }]);
+  await commitOffsets(connection, { groupId: "simple", ...emptyMember }, [{ topic, partition: 1, offset: 1 }]);
   const consumer = (memberId: string, subscription: ConstructorParameters<typeof ConsumerMember>[2]) =>
     new ConsumerMember(connection, { groupId: "consumer", memberId }, subscription);
   const first = consumer("first", { subscribedTopicNames: [topic], rackId: "r1" });
   const second = consumer("second", { subscribedTopicRegex: `${topic}.*`, instanceId: "static" });
-  await settle([first], 2);
-  await settle([first, second], 2);
+  await waitForStableGroup([first], 2);
+  await waitForStableGroup([first, second], 2);
   await commitOffsets(connection, first, [{ topic, partition: 0, offset: 2 }]);
   await first.leave();
   await takeBack(connection, topic);
@@ -79,9 +85,12 @@ async function takeBack(connection: RawConnection, topic: string): Promise<void>
   const member = await joinClassicGroup(connection, groupId, { topic, partitions: [0] });
   const offsets = [0, 1].map((partition) => ({ topic, partition, offset: 1 }));
   await commitOffsets(connection, member, offsets);
-  await ask(connection, leaveGroup, { groupId, members: [{ memberId: member.memberId }] });
-  await ask(connection, offsetDelete, { groupId, topics: [{ name: topic, partitions: [{ partitionIndex: 0 }] }] });
-  await ask(connection, deleteGroups, { groupsNames: [groupId] });
+  await sendRequest(connection, leaveGroup, { groupId, members: [{ memberId: member.memberId }] });
+  await sendRequest(connection, offsetDelete, {
+    groupId,
+    topics: [{ name: topic, partitions: [{ partitionIndex: 0 }] }],
+  });
+  await sendRequest(connection, deleteGroups, { groupsNames: [groupId] });
 }
 
 /** A share group and the state of its partitions. */
@@ -104,13 +113,13 @@ async function shareGroup(connection: RawConnection, topic: string): Promise<voi
   await findCoordinator(connection, "share", `share:${topicId}:0`);
   const member = { groupId: "share", memberId: "AAAAAAAAAAAAAAAAAAAAAQ" };
   const join = { ...member, subscribedTopicNames: [topic] };
-  let joined = await ask(connection, shareHeartbeat, { ...join, memberEpoch: 0 });
+  let joined = await sendRequest(connection, shareHeartbeat, { ...join, memberEpoch: 0 });
   // Partitions are only assigned after their state has been initialized.
   while ((joined.assignment?.topicPartitions.length ?? 0) === 0) {
     await sleep(20);
-    joined = await ask(connection, shareHeartbeat, { ...join, memberEpoch: joined.memberEpoch });
+    joined = await sendRequest(connection, shareHeartbeat, { ...join, memberEpoch: joined.memberEpoch });
   }
-  await ask(connection, shareHeartbeat, { ...member, memberEpoch: -1 });
+  await sendRequest(connection, shareHeartbeat, { ...member, memberEpoch: -1 });
 }
 
 async function streamsGroup(connection: RawConnection, topic: string): Promise<void> {
@@ -127,10 +136,10 @@ async function streamsGroup(connection: RawConnection, topic: string): Promise<v
     userEndpoint: { host: "localhost", port: 9 },
     clientTags: [{ key: "zone", value: "a" }],
   };
-  let joined = await ask(connection, streamsHeartbeat, { ...join, memberEpoch: 0 });
+  let joined = await sendRequest(connection, streamsHeartbeat, { ...join, memberEpoch: 0 });
   while ((joined.activeTasks?.length ?? 0) === 0) {
     await sleep(20);
-    joined = await ask(connection, streamsHeartbeat, { ...member, memberEpoch: joined.memberEpoch });
+    joined = await sendRequest(connection, streamsHeartbeat, { ...member, memberEpoch: joined.memberEpoch });
   }
-  await ask(connection, streamsHeartbeat, { ...member, memberEpoch: -1 });
+  await sendRequest(connection, streamsHeartbeat, { ...member, memberEpoch: -1 });
 }

@@ -12,7 +12,7 @@ import type { Member, MemberGroup } from "./group-members.ts";
 export const partitions = 6;
 
 /** Sends one record to each partition at a time, the next when a member has consumed it. */
-export class Feed {
+export class PacedProducer {
   readonly #bootstrap: string;
   readonly #topic: string;
   readonly #group: MemberGroup;
@@ -66,7 +66,7 @@ function everyPartition(holds: (partition: number) => boolean): boolean {
 }
 
 /** Whether each partition has one owner, and every member has partitions. */
-export function areShared(members: readonly Member[]): boolean {
+export function arePartitionsDistributed(members: readonly Member[]): boolean {
   const owned = members.flatMap((member) => member.owned);
   return (
     owned.length === partitions &&

@@ -23,7 +23,7 @@ export const staticSessionMs = 30_000;
  * With these settings a killed member is noticed after `sessionMs` in both protocols, and the first member joins
  * immediately.
  */
-export const quickGroups = {
+export const fastGroupSettings = {
   "group.min.session.timeout.ms": "1000",
   "group.consumer.min.session.timeout.ms": "1000",
   "group.consumer.session.timeout.ms": String(sessionMs),
@@ -32,7 +32,7 @@ export const quickGroups = {
   "offsets.topic.num.partitions": "3",
 };
 
-export type Balance = "range" | "cooperative-sticky" | "consumer" | "default";
+export type AssignmentStrategy = "range" | "cooperative-sticky" | "consumer" | "default";
 type Command = readonly [command: string, args: readonly string[]];
 
 const clientsDirectory = join(import.meta.dirname, "..", "..", "clients");
@@ -76,7 +76,7 @@ function ownedBy(line: string): number[] | undefined {
   return change === "revoked" ? [] : [...partitions.matchAll(/\[(\d+)\]/g)].map(([, partition]) => Number(partition));
 }
 
-export interface Taken {
+export interface ConsumedRecord {
   readonly partition: number;
   readonly offset: number;
   readonly value: string;
@@ -86,7 +86,7 @@ export class Member {
   readonly #daemon: Daemon;
   /** All assignments of the member; the last one is current. */
   readonly assignments: number[][] = [[]];
-  readonly taken: Taken[] = [];
+  readonly taken: ConsumedRecord[] = [];
   #isEnding = false;
 
   constructor(daemon: Daemon, said: () => void) {
@@ -157,7 +157,7 @@ export class MemberGroup {
     this.#events.setMaxListeners(100);
   }
 
-  start(client: MemberClient, balance: Balance, instance = ""): Member {
+  start(client: MemberClient, balance: AssignmentStrategy, instance = ""): Member {
     const session = String(instance === "" ? sessionMs : staticSessionMs);
     const given = [this.#bootstrap, this.name, this.#topic, balance, session, instance];
     const [command, args] = memberClients[client](given);

@@ -12,7 +12,12 @@ import { deleteTopics } from "../requests/admin.ts";
 import { openRawConnection } from "../requests/raw-connection.ts";
 import { findCoordinator } from "../requests/raw-coordinators.ts";
 import { type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
-import { GroupWalker, type Heard, type Owned, type WalkingMember } from "./group-walker.ts";
+import {
+  type MemberResponse,
+  type OwnedPartitions,
+  RandomWalkGroup,
+  type RandomWalkMember,
+} from "./random-walk-group.ts";
 
 const walks = Number(process.env.SAMSA_WALKS ?? 40);
 const stepsPerWalk = 50;
@@ -25,14 +30,14 @@ const bucketsPerTopic = 5;
 const bucketOf = (hash: number): number => (hash ^ (hash >>> 16)) & 15;
 const textHash = (text: string): number => [...text].reduce((hash, each) => (hash * 31 + each.charCodeAt(0)) | 0, 0);
 
-interface Member extends WalkingMember {
+interface Member extends RandomWalkMember {
   readonly protocol: "consumer" | "classic";
   /** Whether this static member has left temporarily. */
   readonly isAway: boolean;
 }
 
 let nodes: { setup: NodeSetup; broker: RunningBroker }[] = [];
-let walkers: GroupWalker[] = [];
+let walkers: RandomWalkGroup[] = [];
 
 before(async () => {
   const properties = { "group.consumer.assignment.interval.ms": "0" };
@@ -42,7 +47,7 @@ before(async () => {
     const connection = await openRawConnection(setup.bootstrap);
     await findCoordinator(connection, "group", "g");
     connection.close();
-    const walker = new GroupWalker(setup.bootstrap);
+    const walker = new RandomWalkGroup(setup.bootstrap);
     walkers.push(walker);
     for (const [place, name] of Object.keys(topics).entries())
       await createInPlace(setup.bootstrap, walker, name, place);
@@ -63,7 +68,7 @@ after(async () => {
  * ids are random, so topics are created again until their ids are in the same order as their names on both brokers.
  * Member ids are chosen so that no two share a bucket, because then the order of insertion would matter.
  */
-async function createInPlace(bootstrap: string, walker: GroupWalker, name: string, place: number): Promise<void> {
+async function createInPlace(bootstrap: string, walker: RandomWalkGroup, name: string, place: number): Promise<void> {
   for (;;) {
     const bytes = uuidToBytes(await walker.createTopic(name, topics[name] ?? 1));
     const hash = [0, 4, 8, 12].reduce((mixed, at) => mixed ^ bytes.readInt32BE(at), 0);
@@ -120,7 +125,7 @@ class Walk {
   }
 
   async #consumerStep(member: Member): Promise<void> {
-    const beat = (what: string, changed: Member, message: object = {}, owned?: Owned) =>
+    const beat = (what: string, changed: Member, message: object = {}, owned?: OwnedPartitions) =>
       this.#all(what, changed, (walker) => walker.beat(changed, message, owned));
     switch (this.#pick(["beat", "beat", "owns", "owns", "owns", "all", "reads", "leave", "away", "epoch"])) {
       case "beat":
@@ -199,7 +204,7 @@ class Walk {
     const members = [...this.#members.values()].filter(({ isAway }) => !isAway);
     const joined = await Promise.all(
       walkers.map(async (walker) => {
-        const answers: Promise<Heard & { leader?: boolean }>[] = [];
+        const answers: Promise<MemberResponse & { leader?: boolean }>[] = [];
         for (const member of members) answers.push(walker.join(member));
         return Promise.all(answers);
       }),
@@ -220,19 +225,23 @@ class Walk {
     );
     assert.deepEqual(synced[0], synced[1], this.#told.join("\n"));
     for (const [index, member] of members.entries()) {
-      this.#hear({ ...member, epoch: joined[0]?.[index]?.epoch ?? 0 }, synced[0]?.[index] as Heard);
+      this.#hear({ ...member, epoch: joined[0]?.[index]?.epoch ?? 0 }, synced[0]?.[index] as MemberResponse);
     }
   }
 
   /** Runs the step on both brokers and compares the responses. */
-  async #all(what: string, member: Member, ask: (walker: GroupWalker) => Promise<Heard>): Promise<Heard> {
+  async #all(
+    what: string,
+    member: Member,
+    ask: (walker: RandomWalkGroup) => Promise<MemberResponse>,
+  ): Promise<MemberResponse> {
     const heard = await Promise.all(walkers.map(ask));
     this.#told.push(`${what} ${JSON.stringify(member)} -> ${JSON.stringify(heard[1])}`);
     assert.deepEqual(heard[0], heard[1], this.#told.join("\n"));
-    return heard[0] as Heard;
+    return heard[0] as MemberResponse;
   }
 
-  #hear(member: Member, { error, epoch, owned }: Heard): void {
+  #hear(member: Member, { error, epoch, owned }: MemberResponse): void {
     if (error === "NONE") {
       this.#members.set(member.name, { ...member, epoch: epoch ?? member.epoch, owned: owned ?? member.owned });
     } else if (

@@ -11,14 +11,14 @@ import { run } from "../processes.ts";
 import { createTopics } from "../requests/admin.ts";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
 import {
-  beatClassic,
   ConsumerMember,
   commitOffsets,
   committedOffsets,
+  emptyMember,
   joinClassicGroup,
-  nobody,
   type RawMember,
-  settle,
+  sendClassicHeartbeat,
+  waitForStableGroup,
 } from "../requests/raw-groups.ts";
 import { ShareMember } from "../requests/raw-share-member.ts";
 import { StreamsMember, settleTasks } from "../requests/raw-streams-member.ts";
@@ -83,7 +83,7 @@ async function begin(connection: RawConnection): Promise<Clients> {
   const consumers = ["first", "second"].map(
     (memberId) => new ConsumerMember(connection, { groupId: "consumer", memberId }, subscription),
   );
-  await settle(consumers, 2);
+  await waitForStableGroup(consumers, 2);
   const topology = { epoch: 0, subtopologies: [{ subtopologyId: "0", sourceTopics: [topic] }] };
   const threads = ["left", "right"].map(
     (memberId) => new StreamsMember(connection, { groupId: "streams", memberId }, { topology }),
@@ -110,7 +110,7 @@ async function goOn(
   { classic, consumers, threads, sharer }: Clients,
   turn: number,
 ): Promise<Omit<Committed, "transfers">> {
-  await beatClassic(connection, classic);
+  await sendClassicHeartbeat(connection, classic);
   await commitOffsets(connection, classic, [{ topic, partition: 0, offset: turn }]);
   for (const consumer of consumers) {
     const { generation, owned } = consumer;
@@ -136,7 +136,9 @@ async function goOn(
   assert(first !== undefined && left !== undefined);
   await commitOffsets(connection, first, [{ topic, partition: 1, offset: 10 + turn }]);
   await commitOffsets(connection, left, [{ topic, partition: 0, offset: 20 + turn }]);
-  await commitOffsets(connection, { groupId: `of-turn-${turn}`, ...nobody }, [{ topic, partition: 0, offset: turn }]);
+  await commitOffsets(connection, { groupId: `of-turn-${turn}`, ...emptyMember }, [
+    { topic, partition: 0, offset: turn },
+  ]);
   return {
     classic: { [`${topic} 0`]: turn },
     consumer: { [`${topic} 1`]: 10 + turn },
@@ -164,7 +166,7 @@ async function endTransfer(connection: RawConnection, { producer }: Clients, tur
 async function beginTransfer({ producer }: Clients, turn: number): Promise<void> {
   await producer.send(topic, 0, [`begin of ${turn}`]);
   await producer.send(topic, 1, [`begin of ${turn}`]);
-  await producer.commitOffsets({ groupId: "transfers", ...nobody }, [{ topic, partition: 0, offset: 100 + turn }]);
+  await producer.commitOffsets({ groupId: "transfers", ...emptyMember }, [{ topic, partition: 0, offset: 100 + turn }]);
 }
 
 /**

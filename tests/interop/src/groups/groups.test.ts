@@ -14,13 +14,13 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { areShared, Feed, partitions } from "./group-feed.ts";
+import { arePartitionsDistributed, PacedProducer, partitions } from "./group-feed.ts";
 import {
-  type Balance,
+  type AssignmentStrategy,
+  fastGroupSettings,
   type Member,
   type MemberClient,
   MemberGroup,
-  quickGroups,
   staticSessionMs,
 } from "./group-members.ts";
 
@@ -31,7 +31,7 @@ let setup: NodeSetup;
 let broker: RunningBroker;
 
 before(async () => {
-  setup = await setUpNode({ properties: quickGroups });
+  setup = await setUpNode({ properties: fastGroupSettings });
   broker = await startBroker(brokerUnderTest, setup);
 });
 
@@ -44,13 +44,13 @@ function topicName(...words: readonly string[]): string {
   return words.join("-").replaceAll(/[^a-zA-Z0-9-]/g, "");
 }
 
-async function newGroup(topic: string): Promise<{ group: MemberGroup; feed: Feed }> {
+async function newGroup(topic: string): Promise<{ group: MemberGroup; feed: PacedProducer }> {
   await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
   const group = new MemberGroup(setup.bootstrap, topic);
-  return { group, feed: new Feed(setup.bootstrap, topic, group) };
+  return { group, feed: new PacedProducer(setup.bootstrap, topic, group) };
 }
 
-async function inGroup(topic: string, body: (group: MemberGroup, feed: Feed) => Promise<void>): Promise<void> {
+async function inGroup(topic: string, body: (group: MemberGroup, feed: PacedProducer) => Promise<void>): Promise<void> {
   const { group, feed } = await newGroup(topic);
   try {
     await body(group, feed);
@@ -61,12 +61,13 @@ async function inGroup(topic: string, body: (group: MemberGroup, feed: Feed) => 
 
 async function comeAndGo(
   group: MemberGroup,
-  feed: Feed,
+  feed: PacedProducer,
   clients: readonly MemberClient[],
-  balance: Balance,
+  balance: AssignmentStrategy,
 ): Promise<void> {
   const start = (index: number) => group.start(clients[index % clients.length] as MemberClient, balance);
-  const shared = (what: string, members: readonly Member[]) => group.until(what, () => areShared(members));
+  const shared = (what: string, members: readonly Member[]) =>
+    group.until(what, () => arePartitionsDistributed(members));
   // When kcat ends, it also commits records that it has fetched but not printed.
   const dropsFetched = clients.includes("kcat");
   const [leaving, killed] = [start(0), start(1)];
@@ -95,7 +96,7 @@ async function comeAndGo(
   );
 }
 
-const groups: readonly (readonly [clients: readonly MemberClient[], balance: Balance])[] = [
+const groups: readonly (readonly [clients: readonly MemberClient[], balance: AssignmentStrategy])[] = [
   [["kcat"], "range"],
   [["librdkafka"], "range"],
   [["librdkafka"], "cooperative-sticky"],
@@ -111,7 +112,7 @@ const groups: readonly (readonly [clients: readonly MemberClient[], balance: Bal
 ];
 
 /** Without kcat and @platformatic/kafka, which exit when no broker is available. */
-const persistent: readonly (readonly [client: MemberClient, balance: Balance])[] = [
+const persistent: readonly (readonly [client: MemberClient, balance: AssignmentStrategy])[] = [
   ["librdkafka", "range"],
   ["librdkafka", "consumer"],
   ["Java", "range"],
@@ -143,8 +144,14 @@ describe("groups rebalance when members join and leave", { concurrency: groupsAt
 });
 
 /** A group migrates to the consumer protocol and back, one member at a time, as in a rolling upgrade. */
-async function changeProtocol(group: MemberGroup, feed: Feed, client: MemberClient, classic: Balance): Promise<void> {
-  const shared = (what: string, ...members: readonly Member[]) => group.until(what, () => areShared(members));
+async function changeProtocol(
+  group: MemberGroup,
+  feed: PacedProducer,
+  client: MemberClient,
+  classic: AssignmentStrategy,
+): Promise<void> {
+  const shared = (what: string, ...members: readonly Member[]) =>
+    group.until(what, () => arePartitionsDistributed(members));
   const old = [group.start("librdkafka", classic), group.start(client, classic)] as const;
   feed.start();
   await shared("two members of the classic protocol", ...old);
@@ -164,11 +171,16 @@ async function changeProtocol(group: MemberGroup, feed: Feed, client: MemberClie
 }
 
 /** Two static members restart one after the other. The other member's assignment does not change. */
-async function restart(group: MemberGroup, feed: Feed, client: MemberClient, balance: Balance): Promise<void> {
+async function restart(
+  group: MemberGroup,
+  feed: PacedProducer,
+  client: MemberClient,
+  balance: AssignmentStrategy,
+): Promise<void> {
   await alterGroup(setup.bootstrap, group.name, { "consumer.session.timeout.ms": String(staticSessionMs) });
   const [first, second] = [group.start(client, balance, "one"), group.start("librdkafka", balance, "two")];
   feed.start();
-  await group.until("two members share the partitions", () => areShared([first, second]));
+  await group.until("two members share the partitions", () => arePartitionsDistributed([first, second]));
   const [ownedByOne, ownedByTwo] = [first.owned, second.owned];
   const assignments = second.assignments.length;
   await first.leave();
@@ -200,7 +212,7 @@ describe("a group migrates between the classic and the consumer protocol while i
   }
 });
 
-const restarted: readonly (readonly [client: MemberClient, balance: Balance])[] = [
+const restarted: readonly (readonly [client: MemberClient, balance: AssignmentStrategy])[] = [
   ["librdkafka", "range"],
   ["librdkafka", "consumer"],
   ["Java", "range"],

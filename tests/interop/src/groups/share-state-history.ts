@@ -20,7 +20,7 @@ import {
 } from "@samsa/protocol/messages/write-share-group-state-request";
 import { writeShareGroupStateResponse } from "@samsa/protocol/messages/write-share-group-state-response";
 import type { RawConnection } from "../requests/raw-connection.ts";
-import { ask, findCoordinator } from "../requests/raw-coordinators.ts";
+import { findCoordinator, sendRequest } from "../requests/raw-coordinators.ts";
 
 const metadata = { request: metadataRequest, response: metadataResponse, version: 12 };
 const initialize = {
@@ -52,27 +52,27 @@ export class ShareStateWriter {
     connection: RawConnection,
     { groupId, topic, partition }: { groupId: string; topic: string; partition: number },
   ): Promise<ShareStateWriter> {
-    const { topics } = await ask(connection, metadata, { topics: [{ name: topic }] });
+    const { topics } = await sendRequest(connection, metadata, { topics: [{ name: topic }] });
     const topicId = topics[0]?.topicId ?? "";
     await findCoordinator(connection, "share", `${groupId}:${topicId}:${partition}`);
     return new ShareStateWriter(connection, { groupId, topicId, partition });
   }
 
   async initialize(stateEpoch: number, startOffset: number): Promise<void> {
-    await ask(this.connection, initialize, this.#of({ stateEpoch, startOffset }));
+    await sendRequest(this.connection, initialize, this.#of({ stateEpoch, startOffset }));
   }
 
   async write(written: Written): Promise<void> {
-    await ask(this.connection, write, this.#of(written));
+    await sendRequest(this.connection, write, this.#of(written));
   }
 
   async read(leaderEpoch: number): Promise<ReadShareGroupStateResponsePartitionResult | undefined> {
-    const { results } = await ask(this.connection, read, this.#of({ leaderEpoch }));
+    const { results } = await sendRequest(this.connection, read, this.#of({ leaderEpoch }));
     return results[0]?.partitions[0];
   }
 
   async delete(): Promise<void> {
-    await ask(this.connection, remove, this.#of({}));
+    await sendRequest(this.connection, remove, this.#of({}));
   }
 
   #of<Asked extends object>(asked: Asked) {

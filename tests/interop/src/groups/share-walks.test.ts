@@ -18,7 +18,7 @@ import { shareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group
 import { shareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
 import { createTopics } from "../requests/admin.ts";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
-import { ask, findCoordinator } from "../requests/raw-coordinators.ts";
+import { findCoordinator, sendRequest } from "../requests/raw-coordinators.ts";
 import { type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
 
 const walks = Number(process.env.SAMSA_WALKS ?? 40);
@@ -95,7 +95,7 @@ class Walk {
     for (const name of [loner, ...names]) await this.#beat(name, -1, null);
     await this.#describe();
     const message = { groupsNames: [this.#groupId] };
-    await this.#both("delete", ({ connection }) => ask(connection, deleteGroups, message));
+    await this.#both("delete", ({ connection }) => sendRequest(connection, deleteGroups, message));
     await this.#describe();
   }
 
@@ -106,7 +106,7 @@ class Walk {
       partitions: Array.from({ length: count }, (_, partitionIndex) => ({ partitionIndex, startOffset: 0 })),
     }));
     await this.#both("alter", async ({ connection, topics: known }) => {
-      const { responses } = await ask(connection, alter, { groupId: this.#groupId, topics });
+      const { responses } = await sendRequest(connection, alter, { groupId: this.#groupId, topics });
       for (const { topicId, topicName } of responses) known.set(topicId, topicName);
     });
   }
@@ -134,7 +134,7 @@ class Walk {
   async #beat(memberId: string, memberEpoch: number, subscribedTopicNames: readonly string[] | null): Promise<void> {
     const request = { groupId: this.#groupId, memberId, memberEpoch, subscribedTopicNames };
     const heard = await this.#both(JSON.stringify(request), async ({ connection, topics }) => {
-      const answer = await ask(connection, heartbeat, request, refusals);
+      const answer = await sendRequest(connection, heartbeat, request, refusals);
       return { ...answer, assignment: answer.assignment && byName(answer.assignment.topicPartitions, topics) };
     });
     if (heard.errorCode !== 0 || memberEpoch === -1) this.#epochs.delete(memberId);
@@ -143,7 +143,7 @@ class Walk {
 
   async #describe(): Promise<void> {
     await this.#both("describe", async ({ connection, topics }) => {
-      const { groups } = await ask(connection, describe, { groupIds: [this.#groupId] }, refusals);
+      const { groups } = await sendRequest(connection, describe, { groupIds: [this.#groupId] }, refusals);
       return groups.map(({ members, ...group }) => ({
         ...group,
         members: members

@@ -84,7 +84,7 @@ export class SharingMember {
 }
 
 /** The number of partitions of each member; empty if the group does not exist. */
-export async function sharedOut(bootstrap: string, group: string): Promise<number[]> {
+export async function partitionsPerMember(bootstrap: string, group: string): Promise<number[]> {
   const connection = await openRawConnection(bootstrap);
   const body = await connection.request(shareGroupDescribeRequest, 1, { groupIds: [group] });
   connection.close();

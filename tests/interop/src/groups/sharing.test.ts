@@ -19,7 +19,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { type SharingClient, SharingMember, sharedOut, sharingClients } from "./sharing-members.ts";
+import { partitionsPerMember, type SharingClient, SharingMember, sharingClients } from "./sharing-members.ts";
 
 const partitions = 3;
 /** The group's delivery limit. */
@@ -75,7 +75,7 @@ async function judge(name: string, clients: readonly SharingClient[], count: num
     // All members must be there before the first record: a late one would take over records of others, with one more
     // delivery.
     for (const end = Date.now() + 90_000; ; ) {
-      const shares = await sharedOut(setup.bootstrap, group).catch(() => []);
+      const shares = await partitionsPerMember(setup.bootstrap, group).catch(() => []);
       if (shares.length === members.length && shares.every((share) => share > 0)) break;
       assert(Date.now() < end && !members.some(({ hasGivenUp }) => hasGivenUp), `${shares}\n${members.join("\n──\n")}`);
     }

@@ -20,7 +20,7 @@ import { buildRecordBatch } from "@samsa/protocol/records";
 import { type Daemon, run, startDaemon } from "../processes.ts";
 import { alterGroup, createTopics } from "../requests/admin.ts";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
-import { ask } from "../requests/raw-coordinators.ts";
+import { sendRequest } from "../requests/raw-coordinators.ts";
 import { produce } from "../requests/raw-log-requests.ts";
 import {
   brokerUnderTest,
@@ -97,7 +97,7 @@ async function until(what: string, isSo: () => Promise<boolean>): Promise<void> 
 }
 
 async function describeGroup(): Promise<StreamsGroupDescribeResponseDescribedGroup> {
-  const { groups } = await ask(connection, describeGroups, { groupIds: [application] }, ["GROUP_ID_NOT_FOUND"]);
+  const { groups } = await sendRequest(connection, describeGroups, { groupIds: [application] }, ["GROUP_ID_NOT_FOUND"]);
   assert(groups[0] !== undefined);
   return groups[0];
 }
@@ -161,14 +161,14 @@ test("Kafka Streams instances share the tasks, and take over those of a killed i
 
 test("a streams application's internal topics are created as its topology specifies", async () => {
   const names = [`${application}-by-word-repartition`, `${application}-counts-store-changelog`];
-  const { topics } = await ask(connection, metadata, { topics: names.map((name) => ({ name })) });
+  const { topics } = await sendRequest(connection, metadata, { topics: names.map((name) => ({ name })) });
   assert.deepEqual(
     topics.map(({ partitions: { length } }) => length),
     [partitions, partitions],
   );
   const keys = ["cleanup.policy", "retention.ms", "segment.bytes", "message.timestamp.type"];
   const resources = names.map((resourceName) => ({ resourceType: 2, resourceName, configurationKeys: keys }));
-  const { results } = await ask(connection, describeConfigs, { resources });
+  const { results } = await sendRequest(connection, describeConfigs, { resources });
   const values = results.map(({ configs }) => keys.map((key) => configs.find(({ name }) => name === key)?.value));
   assert.deepEqual(values, [
     ["delete", "-1", "52428800", "CreateTime"],

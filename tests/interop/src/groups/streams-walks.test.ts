@@ -21,7 +21,7 @@ import {
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { createTopics } from "../requests/admin.ts";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
-import { ask, findCoordinator } from "../requests/raw-coordinators.ts";
+import { findCoordinator, sendRequest } from "../requests/raw-coordinators.ts";
 import { StreamsMember, settleTasks } from "../requests/raw-streams-member.ts";
 import { type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
 
@@ -133,7 +133,7 @@ class Walk {
     for (let step = 0; step < stepsPerWalk; step++) {
       await this.#step();
       await this.#both("describe", async (connection) => {
-        const { groups } = await ask(connection, describe, { groupIds: [this.#groupId] }, refusals);
+        const { groups } = await sendRequest(connection, describe, { groupIds: [this.#groupId] }, refusals);
         // The topology is reduced to its size: Kafka reports the partition counts of internal topics only after the
         // group's next write.
         return groups.map(({ topology, members, ...group }) => ({
@@ -181,7 +181,7 @@ class Walk {
     const { name, memberId, epoch } = member;
     const heard = await this.#both(`${what} ${JSON.stringify(member)}`, async (connection) => {
       const request = { groupId: this.#groupId, memberId, memberEpoch: epoch, ...message };
-      const answer = await ask(connection, heartbeat, request, refusals);
+      const answer = await sendRequest(connection, heartbeat, request, refusals);
       // The order of endpoints and their topics differs with each start of the JVM.
       const endpoints = answer.partitionsByUserEndpoint ?? [];
       for (const { activePartitions, standbyPartitions } of endpoints) {
@@ -207,11 +207,11 @@ class Walk {
     const topics = [{ name: "a", partitions: [{ partitionIndex: this.#draw(3), committedOffset: 1 }] }];
     const member = { groupId: this.#groupId, memberId };
     await this.#both(`commit ${memberId} ${claim}`, (connection) =>
-      ask(connection, commit, { ...member, generationIdOrMemberEpoch: claim, topics }, refusals),
+      sendRequest(connection, commit, { ...member, generationIdOrMemberEpoch: claim, topics }, refusals),
     );
     await this.#both(`fetch ${memberId} ${claim}`, async (connection) => {
       const groups = [{ ...member, memberEpoch: claim, topics: null }];
-      const answer = await ask(connection, fetchOffsets, { groups }, refusals);
+      const answer = await sendRequest(connection, fetchOffsets, { groups }, refusals);
       return answer.groups.map(({ errorCode }) => errorCode);
     });
   }

@@ -7,18 +7,18 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import {
-  askKafkaTool,
   type BrokerKind,
   freePorts,
   type NodeSetup,
   type RunningBroker,
   removeSetup,
+  runKafkaTool,
   setUpNode,
   startBroker,
 } from "../targets.ts";
 import { clientProperties } from "./login-clients.ts";
 import { nodePassword as password, securedSettings } from "./secured-settings.ts";
-import { tokenAnswers } from "./token-requests.ts";
+import { tokenResponses } from "./token-requests.ts";
 
 const setups: NodeSetup[] = [];
 after(() => setups.forEach(removeSetup));
@@ -53,7 +53,7 @@ async function logInByToken({ directory, bootstrap }: NodeSetup, { id, hmac }: T
   const login = `${module} required username="${id}" password="${hmac}" tokenauth="true";`;
   writeFileSync(file, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=${mechanism}\nsasl.jaas.config=${login}\n`);
   const args = ["--bootstrap-server", bootstrap, "--command-config", file, "--list"];
-  const { text, exitCode } = await askKafkaTool("org.apache.kafka.tools.TopicCommand", args);
+  const { text, exitCode } = await runKafkaTool("org.apache.kafka.tools.TopicCommand", args);
   return exitCode === 0 ? "let in" : text;
 }
 
@@ -65,7 +65,7 @@ interface Token {
 function tokenTool(setup: NodeSetup, ...args: readonly string[]) {
   const file = clientProperties(setup.directory, { mechanism: "PLAIN", username: "shop", password });
   const where = ["--bootstrap-server", setup.bootstrap, "--command-config", file];
-  return askKafkaTool("org.apache.kafka.tools.DelegationTokenCommand", [...where, ...args]);
+  return runKafkaTool("org.apache.kafka.tools.DelegationTokenCommand", [...where, ...args]);
 }
 
 async function createByTool(setup: NodeSetup): Promise<Token> {
@@ -90,7 +90,7 @@ test("Samsa and Apache Kafka respond alike to delegation token requests, and acc
     const token = await createByTool(setup);
     assert.equal(await logInByToken(setup, token), "let in");
     assert.match(await logInByToken(setup, { ...token, hmac: "guess" }), /SaslAuthenticationException/);
-    answers.push(await tokenAnswers({ broker: setup.bootstrap, controller: setup.controller, open: setup.open }));
+    answers.push(await tokenResponses({ broker: setup.bootstrap, controller: setup.controller, open: setup.open }));
     await broker.stop();
     made.push({ kind, setup, token });
   }

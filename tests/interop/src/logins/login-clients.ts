@@ -6,7 +6,7 @@ import { Kafka as Samsa } from "@samsa/client";
 import kafkajs from "kafkajs";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
-import { askKafkaTool } from "../targets.ts";
+import { runKafkaTool } from "../targets.ts";
 
 export interface Login {
   readonly mechanism: "PLAIN" | "SCRAM-SHA-256" | "SCRAM-SHA-512";
@@ -41,7 +41,7 @@ const java: LoginClient = {
   async listTopics(bootstrap, login, directory) {
     const file = clientProperties(directory, login);
     const args = ["--bootstrap-server", bootstrap, "--command-config", file, "--list"];
-    const { text, exitCode } = await askKafkaTool("org.apache.kafka.tools.TopicCommand", args);
+    const { text, exitCode } = await runKafkaTool("org.apache.kafka.tools.TopicCommand", args);
     if (exitCode !== 0) throw new Error(text);
   },
 };

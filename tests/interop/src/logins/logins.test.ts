@@ -7,11 +7,11 @@ import { after, before, describe, test } from "node:test";
 import { inspect } from "node:util";
 import { Kafka } from "@samsa/client";
 import {
-  askKafkaTool,
   brokerUnderTest,
   type NodeSetup,
   type RunningBroker,
   removeSetup,
+  runKafkaTool,
   setUpNode,
   startBroker,
 } from "../targets.ts";
@@ -56,7 +56,7 @@ after(async () => {
 function configs(file: string, ...args: readonly string[]) {
   const where = ["--bootstrap-server", setup.bootstrap, "--command-config", file];
   const whom = ["--entity-type", "users", "--entity-name", "mia"];
-  return askKafkaTool("kafka.admin.ConfigCommand", [...where, ...whom, ...args]);
+  return runKafkaTool("kafka.admin.ConfigCommand", [...where, ...whom, ...args]);
 }
 
 const logins: readonly Login[] = [

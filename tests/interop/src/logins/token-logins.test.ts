@@ -22,11 +22,11 @@ import {
   startBroker,
 } from "../targets.ts";
 import {
-  ownTokenSettings,
   startTokenProvider,
   type TokenKind,
   type TokenProvider,
   tokenListeners,
+  tokenLoginSettings,
 } from "./token-provider.ts";
 
 /** How long a refused login may take; most of it is the start of a JVM or Python. */
@@ -60,7 +60,7 @@ function listArguments(kind: TokenKind): string[] {
   const settings = {
     "security.protocol": "SASL_PLAINTEXT",
     "sasl.mechanism": "OAUTHBEARER",
-    ...ownTokenSettings(provider, kind),
+    ...tokenLoginSettings(provider, kind),
   };
   const file = join(setup.directory, `${kind}.properties`);
   const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`);

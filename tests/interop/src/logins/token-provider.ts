@@ -58,7 +58,7 @@ function signed(claims: object, key: KeyObject): string {
 }
 
 /** Settings with which Java's clients and samsa's commands request a token of that kind. */
-export function ownTokenSettings({ url }: TokenProvider, kind: TokenKind): Record<string, string> {
+export function tokenLoginSettings({ url }: TokenProvider, kind: TokenKind): Record<string, string> {
   return {
     "sasl.login.callback.handler.class": `${classes}.OAuthBearerLoginCallbackHandler`,
     "sasl.oauthbearer.token.endpoint.url": `${url}/token`,
@@ -68,7 +68,7 @@ export function ownTokenSettings({ url }: TokenProvider, kind: TokenKind): Recor
 
 /** All listeners require a token, also for connections between nodes. */
 export function tokenListeners(provider: TokenProvider): Record<string, string> {
-  const { "sasl.oauthbearer.token.endpoint.url": tokenUrl = "", ...own } = ownTokenSettings(provider, "node");
+  const { "sasl.oauthbearer.token.endpoint.url": tokenUrl = "", ...own } = tokenLoginSettings(provider, "node");
   const ofListener = {
     ...own,
     "sasl.server.callback.handler.class": `${classes}.OAuthBearerValidatorCallbackHandler`,

@@ -39,7 +39,7 @@ export interface Addresses {
 }
 
 /** Sends all requests and returns the responses by name. */
-export async function tokenAnswers({ broker, controller, open }: Addresses): Promise<Map<string, unknown>> {
+export async function tokenResponses({ broker, controller, open }: Addresses): Promise<Map<string, unknown>> {
   const answers = new Map<string, unknown>();
   const [shop, node, nobody, atController] = await Promise.all([
     logIn(broker, "shop"),

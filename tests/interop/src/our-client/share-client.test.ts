@@ -16,7 +16,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { askTools, settled } from "../tools/tool-transcript.ts";
+import { runTools, settled } from "../tools/tool-transcript.ts";
 
 /** The shortest lock duration that this broker allows. */
 const shortLockMs = 1000;
@@ -204,7 +204,7 @@ test("samsa share-groups reports the same as Apache Kafka's tool", async () => {
   const views = ["--offsets", "--offsets --verbose", "--members --verbose", "--state --verbose"];
   const calls = views.map((view) => `--describe --group ${group} ${view}`);
   const compare = async (asked: readonly string[]) => {
-    const answers = await askTools(
+    const answers = await runTools(
       asked.map((call) => `kafka-share-groups ${call}`),
       setup,
     );

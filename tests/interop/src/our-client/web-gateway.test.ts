@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { Kafka, type KafkaOptions } from "@samsa/client";
-import { versionsMessage } from "@samsa/client/connections";
+import { apiVersionsCodec } from "@samsa/client/connections";
 import { decodeMessage, encodeRequestFrame } from "@samsa/protocol";
 import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import { WebSocket as OtherWebSocket } from "ws";
@@ -118,7 +118,7 @@ test("the gateway accepts a request in WebSocket messages of any size, also with
   const socket = new OtherWebSocket(url);
   await once(socket, "open");
   const message = { clientSoftwareName: "page", clientSoftwareVersion: "1", forwardedFor: "1 proof 10.0.0.7" };
-  const frame = Buffer.concat(encodeRequestFrame(versionsMessage, 3, 7, "page", message));
+  const frame = Buffer.concat(encodeRequestFrame(apiVersionsCodec, 3, 7, "page", message));
   for (const byte of frame) socket.send(Buffer.of(byte));
   let answer = Buffer.alloc(0);
   while (answer.length < 4 || answer.length < 4 + answer.readInt32BE(0))

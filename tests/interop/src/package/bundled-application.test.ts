@@ -9,9 +9,9 @@ import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { type Daemon, run, startDaemon } from "../processes.ts";
 import { samsaCommand } from "../targets.ts";
-import { installMsMax, newPlace, packSamsa } from "./packed-package.ts";
+import { installMsMax, newExternalDirectory, packSamsa } from "./packed-package.ts";
 
-const place = newPlace();
+const place = newExternalDirectory();
 const project = join(place, "project");
 const listeners = "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0";
 

@@ -12,7 +12,7 @@ import kafkajs from "kafkajs";
 import { type Daemon, startDaemon } from "../processes.ts";
 import { freePorts, kafkaTool, samsaCommand } from "../targets.ts";
 import { containerAddress, installGlobally, instructions, startContainer } from "./image.ts";
-import { newPlace as newInstalledPlace } from "./packed-package.ts";
+import { newExternalDirectory as newInstalledPlace } from "./packed-package.ts";
 
 function newPlace(context: TestContext): string {
   const place = mkdtempSync(join(tmpdir(), "samsa-container-"));

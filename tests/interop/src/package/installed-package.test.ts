@@ -9,10 +9,18 @@ import { before, test } from "node:test";
 import { npmProducers, npmReaders } from "../clients/npm-clients.ts";
 import { type Daemon, run, startDaemon } from "../processes.ts";
 import { freePorts } from "../targets.ts";
-import { asking, askingOutput, counting, countingOutput, installMsMax, newPlace, packSamsa } from "./packed-package.ts";
+import {
+  countingOutput,
+  countingProgram,
+  installMsMax,
+  newExternalDirectory,
+  packSamsa,
+  sqlProgram,
+  sqlProgramOutput,
+} from "./packed-package.ts";
 
 const root = join(import.meta.dirname, "..", "..", "..", "..");
-const place = newPlace();
+const place = newExternalDirectory();
 const compiler = join(root, "node_modules/typescript/bin/tsc");
 /** npm 12 refuses git dependencies by default. Older versions ignore this setting. */
 const env = { npm_config_allow_git: "root", npm_config_audit: "false", npm_config_fund: "false" };
@@ -227,14 +235,14 @@ test("the package installed from the tarball of npm run pack", async (context) =
     programServes(project),
   );
   await context.test("a program runs streams from the installed package", async () => {
-    writeFileSync(join(project, "counting.mjs"), counting);
+    writeFileSync(join(project, "counting.mjs"), countingProgram);
     const { stdout } = await run(process.execPath, ["counting.mjs"], { cwd: project });
     assert.equal(stdout.toString(), countingOutput);
   });
   await context.test("a program runs SQL from the installed package", async () => {
-    writeFileSync(join(project, "asking.mjs"), asking);
+    writeFileSync(join(project, "asking.mjs"), sqlProgram);
     const { stdout } = await run(process.execPath, ["asking.mjs"], { cwd: project });
-    assert.equal(stdout.toString(), askingOutput);
+    assert.equal(stdout.toString(), sqlProgramOutput);
   });
   await context.test("require and import give the same exports, and stack traces show function names", async () => {
     writeFileSync(join(project, "crashing.mjs"), crashing);

@@ -7,9 +7,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { before, test } from "node:test";
 import { run } from "../processes.ts";
-import { counting, countingOutput, installMsMax, newPlace, packSamsa } from "./packed-package.ts";
+import { countingOutput, countingProgram, installMsMax, newExternalDirectory, packSamsa } from "./packed-package.ts";
 
-const place = newPlace();
+const place = newExternalDirectory();
 let file = "";
 before(async () => {
   file = await packSamsa(place);
@@ -57,7 +57,7 @@ for (const { name, program, add, again, node } of managers) {
     const project = join(place, name.replaceAll(/\W+/g, "-"));
     mkdirSync(project);
     writeFileSync(join(project, "package.json"), '{ "name": "application", "private": true }');
-    writeFileSync(join(project, "counting.mjs"), counting);
+    writeFileSync(join(project, "counting.mjs"), countingProgram);
     // An empty lock file prevents Yarn from looking for a project in the parent directories.
     writeFileSync(join(project, "yarn.lock"), "");
     const [binary] = program.includes("yarn") ? ["yarn"] : [name];

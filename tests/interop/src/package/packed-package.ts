@@ -16,7 +16,7 @@ export const installMsMax = 600_000;
  * Returns a new directory outside of the repository, so that Node finds none of its packages. Removed when this process
  * exits.
  */
-export function newPlace(): string {
+export function newExternalDirectory(): string {
   const place = mkdtempSync(join(tmpdir(), "samsa-installed-"));
   process.once("exit", () => rmSync(place, { recursive: true, force: true }));
   return place;
@@ -33,7 +33,7 @@ export async function packSamsa(directory: string): Promise<string> {
 }
 
 /** Its store is on disk, for which the package installs a native library. */
-export const counting = `
+export const countingProgram = `
 import { readdirSync } from "node:fs";
 import { startNode } from "samsa";
 import { Kafka, text as clientText } from "samsa/client";
@@ -56,7 +56,7 @@ if (readdirSync("samsa-streams", { recursive: true }).some((path) => path.endsWi
 export const countingOutput = "consumed b\ncounted on disk\n";
 
 /** Uses time zones and types that JavaScript does not have, which the package must contain. */
-export const asking = `
+export const sqlProgram = `
 import { startNode } from "samsa";
 import { openSql } from "samsa/sql";
 await using node = await startNode();
@@ -67,4 +67,4 @@ await db.insert("sales", [{ id: "a", price: "1.10" }]);
 console.log(await db.one\`SELECT price, CONVERT_TZ(\${new Date(0)}, 'UTC', 'Europe/Oslo') AS t FROM sales WHERE id = \${"a"}\`);
 `;
 
-export const askingOutput = "{ PRICE: '1.10', T: '1970-01-01T01:00:00.000' }\n";
+export const sqlProgramOutput = "{ PRICE: '1.10', T: '1970-01-01T01:00:00.000' }\n";

@@ -13,9 +13,9 @@ import { type Daemon, run, startDaemon } from "../processes.ts";
 import { openReaders } from "../tables/table-readers.ts";
 import { freePorts } from "../targets.ts";
 import { launchBrowser } from "./chromium.ts";
-import { installMsMax, newPlace, packSamsa } from "./packed-package.ts";
+import { installMsMax, newExternalDirectory, packSamsa } from "./packed-package.ts";
 
-const project = newPlace();
+const project = newExternalDirectory();
 const servers = ["registry", "connect", "sql", "tables", "web"];
 const timeoutMs = 180_000;
 

@@ -7,9 +7,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { before, test } from "node:test";
 import { type Container, installGlobally, startContainer } from "./image.ts";
-import { newPlace } from "./packed-package.ts";
+import { newExternalDirectory } from "./packed-package.ts";
 
-const place = newPlace();
+const place = newExternalDirectory();
 let global = "";
 before(async () => {
   global = await installGlobally(place);

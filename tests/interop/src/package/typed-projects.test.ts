@@ -7,9 +7,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { before, test } from "node:test";
 import { run } from "../processes.ts";
-import { installMsMax, newPlace, packSamsa } from "./packed-package.ts";
+import { installMsMax, newExternalDirectory, packSamsa } from "./packed-package.ts";
 
-const place = newPlace();
+const place = newExternalDirectory();
 const project = join(place, "project");
 
 /** An object of a client's class, from one entry point, is passed to another entry point. */

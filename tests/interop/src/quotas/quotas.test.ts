@@ -5,11 +5,11 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import {
-  askKafkaTool,
   brokerUnderTest,
   type NodeSetup,
   type RunningBroker,
   removeSetup,
+  runKafkaTool,
   setUpNode,
   startBroker,
 } from "../targets.ts";
@@ -30,7 +30,7 @@ after(async () => {
 /** `words`: the arguments, separated by single spaces. */
 async function configs(words: string): Promise<string> {
   const args = ["--bootstrap-server", setup.bootstrap, ...words.split(" ")];
-  const { text } = await askKafkaTool("kafka.admin.ConfigCommand", args);
+  const { text } = await runKafkaTool("kafka.admin.ConfigCommand", args);
   return text.trim();
 }
 

@@ -5,7 +5,13 @@ import type { ValueType } from "@samsa/client";
 import { Registry } from "@samsa/registry";
 import type { SchemaType } from "@samsa/registry/schemas";
 import { freePorts, type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
-import { type Headers, ofConfluent, ofKafkaJs, ofPython, type RegistryProgram } from "./registry-programs.ts";
+import {
+  confluentProgram,
+  type Headers,
+  kafkaJsProgram,
+  pythonProgram,
+  type RegistryProgram,
+} from "./registry-programs.ts";
 
 let setup: NodeSetup;
 let broker: RunningBroker;
@@ -80,7 +86,7 @@ function plain(value: unknown): unknown {
   return JSON.parse(text);
 }
 
-const programs: readonly ((url: string) => RegistryProgram)[] = [ofKafkaJs, ofConfluent, ofPython];
+const programs: readonly ((url: string) => RegistryProgram)[] = [kafkaJsProgram, confluentProgram, pythonProgram];
 
 for (const start of programs) {
   test(`${start.name.slice(2)}: this registry client and Samsa's read each other's records`, async () => {
@@ -90,7 +96,7 @@ for (const start of programs) {
       const own = await type();
       const written = Buffer.from(own.encode(value) as Uint8Array);
       assert.deepEqual(plain(await program.read(written, format)), plain(value), `${program.name} reads ${format}`);
-      const exact = start === ofKafkaJs || start === ofConfluent ? bigLongs(value, format) : value;
+      const exact = start === kafkaJsProgram || start === confluentProgram ? bigLongs(value, format) : value;
       const theirs = await program.write(subjects[format], format, exact);
       for (const reader of [own, registry.value<object>()]) {
         await reader.prepare?.(theirs);
@@ -110,10 +116,10 @@ test("Confluent's client and Samsa's also exchange schema ids in headers", async
   ] as const) {
     const [own] = type.headers?.("value") ?? [];
     const ours: Headers = { __value_schema_id: Buffer.from(own?.value ?? []) };
-    const read = await ofConfluent(url, ours).read(Buffer.from(type.encode(value) as Uint8Array), format);
+    const read = await confluentProgram(url, ours).read(Buffer.from(type.encode(value) as Uint8Array), format);
     assert.deepEqual(plain(read), plain(value));
     const theirs: Headers = {};
-    const written = await ofConfluent(url, theirs).write(subjects[format], format, bigLongs(value, format));
+    const written = await confluentProgram(url, theirs).write(subjects[format], format, bigLongs(value, format));
     const origin = { part: "value", header: (name: string) => theirs[name] } as const;
     await type.prepare?.(written, origin);
     assert.deepEqual(plain(type.decode(written, origin)), plain(value));

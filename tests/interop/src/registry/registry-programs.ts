@@ -34,7 +34,7 @@ function exactLong(): object {
 }
 
 /** Its Protobuf has no message indexes, which no other client reads. */
-export function ofKafkaJs(url: string): RegistryProgram {
+export function kafkaJsProgram(url: string): RegistryProgram {
   const { SchemaRegistry } = require("@kafkajs/confluent-schema-registry");
   const registry = new SchemaRegistry({ host: url }, { AVRO: { registry: { long: exactLong() } } });
   return {
@@ -50,7 +50,7 @@ export function ofKafkaJs(url: string): RegistryProgram {
 /** Headers of records by their names. With them the schema is named there, by its GUID. */
 export type Headers = { [name: string]: Buffer };
 
-export function ofConfluent(url: string, headers?: Headers): RegistryProgram {
+export function confluentProgram(url: string, headers?: Headers): RegistryProgram {
   const library = require("@confluentinc/schemaregistry");
   const client = new library.SchemaRegistryClient({ baseURLs: [url] });
   const value = library.SerdeType.VALUE;
@@ -88,7 +88,7 @@ export function ofConfluent(url: string, headers?: Headers): RegistryProgram {
   };
 }
 
-export function ofPython(url: string): RegistryProgram {
+export function pythonProgram(url: string): RegistryProgram {
   const program = join(import.meta.dirname, "../../clients/schemas.py");
   const ask = async (task: object) => {
     const input = JSON.stringify([task], (_name, each) => (typeof each === "bigint" ? String(each) : each));

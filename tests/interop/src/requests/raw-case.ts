@@ -6,7 +6,7 @@ import type { Encodable, MessageCodec } from "@samsa/protocol";
 import type { BrokerKind, NodeSetup, RunningBroker } from "../targets.ts";
 import type { RawConnection } from "./raw-connection.ts";
 
-export interface Side {
+export interface BrokerUnderTest {
   readonly kind: BrokerKind;
   readonly setup: NodeSetup;
   readonly broker: RunningBroker;
@@ -33,7 +33,7 @@ export interface Case<Request, Response> {
   /** Whether the broker was not ready for this request yet. It is sent again then. */
   readonly isEarly?: (response: Response, name: string) => boolean;
   /** The named requests of a version. Called again for each request, so that one can use the previous response. */
-  messages(version: number, side: Side): Record<string, Encodable<Request>>;
+  messages(version: number, side: BrokerUnderTest): Record<string, Encodable<Request>>;
 }
 
 export function define<Request, Response>(row: Case<Request, Response>): Case<unknown, unknown> {

@@ -22,7 +22,7 @@ import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-reques
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
-import { define, type Side } from "./raw-case.ts";
+import { type BrokerUnderTest, define } from "./raw-case.ts";
 
 const unknownId = "QUFBQUFBQUFBQUFBQUFBQQ";
 /** The encoded subscription: version 0, topic "raw", no user data. */
@@ -31,7 +31,7 @@ const assignment = Buffer.from("assignment");
 const sessionTimeoutMs = 300_000;
 
 const joined = (version: number): string => `joins-${version}`;
-const memberOf = (side: Side, groupId: string): string => side.memberIds.get(groupId) ?? "";
+const memberOf = (side: BrokerUnderTest, groupId: string): string => side.memberIds.get(groupId) ?? "";
 const byId = <T extends { groupId: string }>(groups: T[]): void =>
   void groups.sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
 

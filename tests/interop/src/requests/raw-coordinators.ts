@@ -40,7 +40,7 @@ function errorsIn(value: unknown): ErrorName[] {
 }
 
 /** `accepted`: errors that do not fail the request. */
-export async function ask<Request, Response>(
+export async function sendRequest<Request, Response>(
   connection: RawConnection,
   { request, response, version }: Api<Request, Response>,
   message: Encodable<Request>,
@@ -68,5 +68,5 @@ export async function findCoordinator(
   key: string,
 ): Promise<void> {
   const api = { request: findCoordinatorRequest, response: findCoordinatorResponse, version: 6 };
-  await ask(connection, api, { keyType: keyTypes[keyType], coordinatorKeys: [key] });
+  await sendRequest(connection, api, { keyType: keyTypes[keyType], coordinatorKeys: [key] });
 }

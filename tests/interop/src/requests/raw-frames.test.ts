@@ -61,7 +61,7 @@ import { buildRecordBatch, compression, recordBatch } from "@samsa/protocol/reco
 import { newerKafkaVersion } from "../install.ts";
 import { type BrokerKind, removeSetup, setUpNode, startBroker } from "../targets.ts";
 import { createTopics } from "./admin.ts";
-import { type Case, define, type Producer, type Side } from "./raw-case.ts";
+import { type BrokerUnderTest, type Case, define, type Producer } from "./raw-case.ts";
 import { classicGroupCases } from "./raw-classic-groups.ts";
 import { openRawConnection } from "./raw-connection.ts";
 import { controllerCases } from "./raw-controller-cases.ts";
@@ -77,9 +77,9 @@ import { tokenCases } from "./raw-token-cases.ts";
 import { transactionCases } from "./raw-transaction-cases.ts";
 import { laterUserCases, userCases } from "./raw-user-cases.ts";
 
-let sides: [Side, Side];
+let sides: [BrokerUnderTest, BrokerUnderTest];
 
-async function startSide(kind: BrokerKind): Promise<Side> {
+async function startSide(kind: BrokerKind): Promise<BrokerUnderTest> {
   const setup = await setUpNode({
     quorum: "standalone",
     formatBy: kind,
@@ -170,7 +170,7 @@ before(async () => {
 });
 
 /** Kafka responds to CreateTopics before its broker leads the partitions, so this retries. */
-async function produceWhenLed(side: Side, name: string, records: Buffer): Promise<void> {
+async function produceWhenLed(side: BrokerUnderTest, name: string, records: Buffer): Promise<void> {
   const topicData = [{ name, partitionData: [{ index: 0, records }] }];
   const deadlineMs = Date.now() + 10_000;
   let errorCode = -1;
@@ -1049,7 +1049,7 @@ const cases: readonly Case<unknown, unknown>[] = [
 ];
 
 async function advertised(
-  side: Side,
+  side: BrokerUnderTest,
   listener: "broker" | "controller",
 ): Promise<Map<number, { minVersion: number; maxVersion: number }>> {
   const connection = listener === "broker" ? side.connection : side.controller;
@@ -1102,7 +1102,12 @@ for (const row of cases) {
 }
 
 /** Returns the comparable response, or that the connection was closed. In that case it opens a new one. */
-async function ask(row: Case<unknown, unknown>, version: number, name: string, side: Side): Promise<unknown> {
+async function ask(
+  row: Case<unknown, unknown>,
+  version: number,
+  name: string,
+  side: BrokerUnderTest,
+): Promise<unknown> {
   const message = row.messages(version, side)[name];
   assert(message !== undefined);
   const listener = row.listener === "controller" ? "controller" : "connection";

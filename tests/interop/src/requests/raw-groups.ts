@@ -23,7 +23,7 @@ import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-respo
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
 import type { RawConnection } from "./raw-connection.ts";
-import { ask, findCoordinator } from "./raw-coordinators.ts";
+import { findCoordinator, sendRequest } from "./raw-coordinators.ts";
 
 const joinGroup = { request: joinGroupRequest, response: joinGroupResponse, version: 9 };
 const syncGroup = { request: syncGroupRequest, response: syncGroupResponse, version: 5 };
@@ -45,7 +45,7 @@ export interface RawMember {
 }
 
 /** For commits without a member. */
-export const nobody = { memberId: "", generation: -1 };
+export const emptyMember = { memberId: "", generation: -1 };
 
 function versioned(message: Buffer): Buffer {
   return Buffer.concat([Buffer.from([0, consumerProtocolVersion]), message]);
@@ -66,23 +66,23 @@ export async function joinClassicGroup(
     protocolType: "consumer",
     protocols: [{ name: "range", metadata: versioned(subscription) }],
   };
-  const { memberId } = await ask(connection, joinGroup, join, ["MEMBER_ID_REQUIRED"]);
-  const { generationId } = await ask(connection, joinGroup, { ...join, memberId });
+  const { memberId } = await sendRequest(connection, joinGroup, join, ["MEMBER_ID_REQUIRED"]);
+  const { generationId } = await sendRequest(connection, joinGroup, { ...join, memberId });
   const assignment = encodeMessage(consumerProtocolAssignment, consumerProtocolVersion, {
     assignedPartitions: [{ topic, partitions }],
   });
   const assignments = [{ memberId, assignment: versioned(assignment) }];
   const protocol = { protocolType: "consumer", protocolName: "range" };
-  await ask(connection, syncGroup, { groupId, generationId, memberId, ...protocol, assignments });
+  await sendRequest(connection, syncGroup, { groupId, generationId, memberId, ...protocol, assignments });
   return { groupId, memberId, generation: generationId };
 }
 
 /** Throws if the group does not know the member, or is rebalancing. */
-export async function beatClassic(
+export async function sendClassicHeartbeat(
   connection: RawConnection,
   { groupId, memberId, generation }: RawMember,
 ): Promise<void> {
-  await ask(connection, classicHeartbeat, { groupId, memberId, generationId: generation });
+  await sendRequest(connection, classicHeartbeat, { groupId, memberId, generationId: generation });
 }
 
 /** A member of a consumer group (KIP-848). */
@@ -113,7 +113,7 @@ export class ConsumerMember {
 
   /** Sends a heartbeat with its partitions, and accepts the new assignment. */
   async beat(): Promise<void> {
-    const { memberEpoch, assignment } = await ask(this.connection, heartbeat, {
+    const { memberEpoch, assignment } = await sendRequest(this.connection, heartbeat, {
       groupId: this.groupId,
       memberId: this.memberId,
       memberEpoch: this.generation,
@@ -127,12 +127,12 @@ export class ConsumerMember {
 
   /** Epoch -1 leaves the group; -2 is for a static member that will return. */
   async leave(memberEpoch: -1 | -2 = -1): Promise<void> {
-    await ask(this.connection, heartbeat, { groupId: this.groupId, memberId: this.memberId, memberEpoch });
+    await sendRequest(this.connection, heartbeat, { groupId: this.groupId, memberId: this.memberId, memberEpoch });
   }
 }
 
 /** Sends heartbeats of all members in turn until they have the same epoch and all partitions are assigned. */
-export async function settle(members: readonly ConsumerMember[], partitionCount: number): Promise<void> {
+export async function waitForStableGroup(members: readonly ConsumerMember[], partitionCount: number): Promise<void> {
   const untilMs = Date.now() + timeoutMs;
   const isSettled = () =>
     new Set(members.map(({ generation }) => generation)).size === 1 &&
@@ -159,7 +159,7 @@ export async function commitOffsets(
   offsets: readonly OffsetToCommit[],
 ): Promise<void> {
   await findCoordinator(connection, "group", member.groupId);
-  await ask(connection, offsetCommit, {
+  await sendRequest(connection, offsetCommit, {
     groupId: member.groupId,
     generationIdOrMemberEpoch: member.generation,
     memberId: member.memberId,
@@ -172,7 +172,7 @@ export async function commitOffsets(
 
 /** `topic partition` → committed offset, for all partitions. */
 export async function committedOffsets(connection: RawConnection, groupId: string): Promise<Record<string, number>> {
-  const { groups } = await ask(connection, offsetFetch, { groups: [{ groupId, topics: null }] });
+  const { groups } = await sendRequest(connection, offsetFetch, { groups: [{ groupId, topics: null }] });
   const topics = groups[0]?.topics ?? [];
   return Object.fromEntries(
     topics.flatMap(({ name, partitions }) =>

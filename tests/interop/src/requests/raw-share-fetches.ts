@@ -11,7 +11,7 @@ import { shareAcknowledgeRequest } from "@samsa/protocol/messages/share-acknowle
 import { shareAcknowledgeResponse } from "@samsa/protocol/messages/share-acknowledge-response";
 import { type ShareFetchRequest, shareFetchRequest } from "@samsa/protocol/messages/share-fetch-request";
 import { shareFetchResponse } from "@samsa/protocol/messages/share-fetch-response";
-import { define, type Side } from "./raw-case.ts";
+import { type BrokerUnderTest, define } from "./raw-case.ts";
 
 const memberId = "AAAAAAAAAAAAAAAAAAAAAQ";
 const startOffset = 3;
@@ -32,7 +32,7 @@ const begin = define({
 });
 
 /** Acknowledges records from `firstOffset` on, each with its type. */
-function acknowledged(side: Side, firstOffset: number, ...acknowledgeTypes: number[]) {
+function acknowledged(side: BrokerUnderTest, firstOffset: number, ...acknowledgeTypes: number[]) {
   const batch = { firstOffset, lastOffset: firstOffset + acknowledgeTypes.length - 1, acknowledgeTypes };
   return { topics: [{ topicId: side.topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [batch] }] }] };
 }

@@ -9,7 +9,7 @@ import {
   shareGroupHeartbeatResponse,
 } from "@samsa/protocol/messages/share-group-heartbeat-response";
 import type { RawConnection } from "./raw-connection.ts";
-import { ask } from "./raw-coordinators.ts";
+import { sendRequest } from "./raw-coordinators.ts";
 
 const heartbeat = { request: shareGroupHeartbeatRequest, response: shareGroupHeartbeatResponse, version: 1 };
 const pauseMs = 20;
@@ -35,7 +35,7 @@ export class ShareMember {
   async beat(): Promise<ShareGroupHeartbeatResponse> {
     const { topic, ...who } = this.#who;
     const message = { ...who, memberEpoch: this.epoch, subscribedTopicNames: [topic] };
-    const heard = await ask(this.connection, heartbeat, message);
+    const heard = await sendRequest(this.connection, heartbeat, message);
     this.epoch = heard.memberEpoch;
     this.reads = heard.assignment?.topicPartitions[0]?.partitions ?? [];
     return heard;

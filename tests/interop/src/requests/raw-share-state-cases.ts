@@ -12,7 +12,7 @@ import { readShareGroupStateSummaryRequest } from "@samsa/protocol/messages/read
 import { readShareGroupStateSummaryResponse } from "@samsa/protocol/messages/read-share-group-state-summary-response";
 import { writeShareGroupStateRequest } from "@samsa/protocol/messages/write-share-group-state-request";
 import { writeShareGroupStateResponse } from "@samsa/protocol/messages/write-share-group-state-response";
-import { define, type Side } from "./raw-case.ts";
+import { type BrokerUnderTest, define } from "./raw-case.ts";
 
 interface Results {
   readonly results: { topicId: string; partitions: { partition: number; errorMessage: string | null }[] }[];
@@ -30,7 +30,7 @@ function arrange({ results }: Results): void {
 const unknownId = "QUFBQUFBQUFBQUFBQUFBQQ";
 
 /** The same requests for each API, valid and invalid ones. */
-function questions<Asked extends object>({ topicId }: Side, groupId: string, asked: Asked) {
+function questions<Asked extends object>({ topicId }: BrokerUnderTest, groupId: string, asked: Asked) {
   const of = (partitions: object[], extra: object = {}) => ({ groupId, topics: [{ topicId, partitions }], ...extra });
   return {
     of,

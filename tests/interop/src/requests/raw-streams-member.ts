@@ -14,7 +14,7 @@ import {
   streamsGroupHeartbeatResponse,
 } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import type { RawConnection } from "./raw-connection.ts";
-import { ask } from "./raw-coordinators.ts";
+import { sendRequest } from "./raw-coordinators.ts";
 
 const heartbeat = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse, version: 0 };
 const pauseMs = 20;
@@ -46,7 +46,7 @@ export class StreamsMember {
 
   /** Sends a heartbeat with its tasks, and accepts the new assignment. */
   async beat(): Promise<StreamsGroupHeartbeatResponse> {
-    const heard = await ask(this.connection, heartbeat, {
+    const heard = await sendRequest(this.connection, heartbeat, {
       ...{ groupId: this.groupId, memberId: this.memberId, memberEpoch: this.generation },
       ...(this.generation === 0 ? this.#join : {}),
       ...{ activeTasks: this.active, standbyTasks: this.standby, warmupTasks: [] },
@@ -58,7 +58,7 @@ export class StreamsMember {
   }
 
   async leave(): Promise<void> {
-    await ask(this.connection, heartbeat, { groupId: this.groupId, memberId: this.memberId, memberEpoch: -1 });
+    await sendRequest(this.connection, heartbeat, { groupId: this.groupId, memberId: this.memberId, memberEpoch: -1 });
   }
 }
 

@@ -22,7 +22,7 @@ import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { txnOffsetCommitRequest } from "@samsa/protocol/messages/txn-offset-commit-request";
 import { txnOffsetCommitResponse } from "@samsa/protocol/messages/txn-offset-commit-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
-import { define, type Producer, type Side } from "./raw-case.ts";
+import { type BrokerUnderTest, define, type Producer } from "./raw-case.ts";
 
 /** One transactional id for each version of an API. */
 const idsOf = (api: string, lowest: number, highest: number): string[] =>
@@ -32,7 +32,8 @@ const enders = idsOf("ends", 0, 5);
 const prepared = [...idsOf("adds", 0, 5), ...idsOf("offsets", 0, 5), ...writers, ...enders];
 
 const nobody: Producer = { producerId: 1_000_000, producerEpoch: 0 };
-const producerOf = (side: Side, transactionalId: string): Producer => side.producers.get(transactionalId) ?? nobody;
+const producerOf = (side: BrokerUnderTest, transactionalId: string): Producer =>
+  side.producers.get(transactionalId) ?? nobody;
 /** The same producer with the next epoch. */
 const later = ({ producerId, producerEpoch }: Producer): Producer => ({ producerId, producerEpoch: producerEpoch + 1 });
 const byPartition = (topics: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult[]): void => {

@@ -13,7 +13,7 @@ import { txnOffsetCommitRequest } from "@samsa/protocol/messages/txn-offset-comm
 import { txnOffsetCommitResponse } from "@samsa/protocol/messages/txn-offset-commit-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import type { RawConnection } from "./raw-connection.ts";
-import { ask, findCoordinator } from "./raw-coordinators.ts";
+import { findCoordinator, sendRequest } from "./raw-coordinators.ts";
 import type { OffsetToCommit, RawMember } from "./raw-groups.ts";
 
 const initProducerId = { request: initProducerIdRequest, response: initProducerIdResponse, version: 5 };
@@ -43,7 +43,7 @@ export class TransactionalProducer {
   async begin(transactionTimeoutMs = 60_000): Promise<void> {
     await findCoordinator(this.connection, "transaction", this.#transactionalId);
     const message = { transactionalId: this.#transactionalId, transactionTimeoutMs };
-    this.#become(await ask(this.connection, initProducerId, message));
+    this.#become(await sendRequest(this.connection, initProducerId, message));
   }
 
   async send(topic: string, partition: number, values: readonly string[]): Promise<void> {
@@ -56,7 +56,7 @@ export class TransactionalProducer {
       isTransactional: true,
       records: values.map((value) => ({ timestamp: 1_700_000_000_000, key: null, value: Buffer.from(value) })),
     });
-    await ask(this.connection, produce, {
+    await sendRequest(this.connection, produce, {
       transactionalId: this.#transactionalId,
       acks: -1,
       timeoutMs: 10_000,
@@ -67,7 +67,7 @@ export class TransactionalProducer {
 
   async commitOffsets(member: RawMember, offsets: readonly OffsetToCommit[]): Promise<void> {
     await findCoordinator(this.connection, "group", member.groupId);
-    await ask(this.connection, txnOffsetCommit, {
+    await sendRequest(this.connection, txnOffsetCommit, {
       ...this.#identity,
       groupId: member.groupId,
       memberId: member.memberId,
@@ -80,7 +80,7 @@ export class TransactionalProducer {
   }
 
   async end(committed: boolean): Promise<void> {
-    this.#become(await ask(this.connection, endTxn, { ...this.#identity, committed }));
+    this.#become(await sendRequest(this.connection, endTxn, { ...this.#identity, committed }));
   }
 
   #become({ producerId, producerEpoch }: { readonly producerId: Int64; readonly producerEpoch: number }): void {

@@ -8,12 +8,12 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { Kafka, KafkaError, silentLogger } from "@samsa/client";
-import { patientSettings, RunningCluster } from "../cluster/running-cluster.ts";
+import { longTimeoutSettings, RunningCluster } from "../cluster/running-cluster.ts";
 import { CheckedPrograms } from "../our-client/checked-programs.ts";
 import { run } from "../processes.ts";
 import { type BrokerKind, samsaCommand } from "../targets.ts";
+import { AnonymousClientLoad } from "./anonymous-client-load.ts";
 import { newSecret, SecuredNodes, type User } from "./secured-nodes.ts";
-import { SteadyStrangers } from "./steady-strangers.ts";
 
 const kinds: ReadonlyMap<number, BrokerKind> = new Map([
   [1, "apache-kafka"],
@@ -32,7 +32,7 @@ let nodes: SecuredNodes;
 let cluster: RunningCluster;
 let admin: Kafka;
 let programs: CheckedPrograms;
-let strangers: SteadyStrangers;
+let strangers: AnonymousClientLoad;
 
 before(async () => {
   nodes = await SecuredNodes.create([...kinds.keys()]);
@@ -41,7 +41,7 @@ before(async () => {
     kinds,
     formatArgs: nodes.formatArgs,
     logLevel: "debug",
-    properties: patientSettings,
+    properties: longTimeoutSettings,
     propertiesOf: (id) => nodes.settings(id, ["PLAINTEXT", "CONTROLLER"]),
   });
   admin = as(nodes.admin, cluster.bootstrap);
@@ -62,7 +62,7 @@ before(async () => {
   const security = nodes.clientOptions(shop);
   const times = { requestTimeoutMs: 5000, sessionTimeoutMs: 10_000 };
   programs = new CheckedPrograms({ brokers: cluster.bootstrap, topic: ownTopic, partitions, ...times, security });
-  strangers = new SteadyStrangers({
+  strangers = new AnonymousClientLoad({
     bootstrap: cluster.bootstrap,
     topic: strangersTopic,
     javaFile: nodes.clientFile(shop),

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
-import { patientSettings, RunningCluster } from "../cluster/running-cluster.ts";
+import { longTimeoutSettings, RunningCluster } from "../cluster/running-cluster.ts";
 import { SecuredNodes } from "./secured-nodes.ts";
 
 const ids = [1, 2, 3];
@@ -24,7 +24,7 @@ test("a node with an expired certificate and one with a wrong password do not bl
     nodes: ids.length,
     kind: "samsa",
     formatArgs: nodes.formatArgs,
-    properties: patientSettings,
+    properties: longTimeoutSettings,
     propertiesOf: (id) => nodes.settings(id, ["PLAINTEXT", "CONTROLLER"]),
   });
   try {

@@ -8,9 +8,9 @@ import kafkajs from "kafkajs";
 import type { Identity } from "../../../../packages/samsa/src/security/make-certificate.ts";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
-import { askKafkaTool } from "../targets.ts";
+import { runKafkaTool } from "../targets.ts";
 
-export interface Trust {
+export interface TrustConfig {
   /** The CA that the client trusts, as PEM. */
   readonly ca: string;
   /** The client's own certificate. */
@@ -20,7 +20,7 @@ export interface Trust {
 export interface EncryptedClient {
   readonly name: string;
   /** Rejects with the client's output if it cannot connect. `directory` is for its files. */
-  listTopics(bootstrap: string, trust: Trust, directory: string): Promise<void>;
+  listTopics(bootstrap: string, trust: TrustConfig, directory: string): Promise<void>;
 }
 
 function written(directory: string, text: string): string {
@@ -30,7 +30,7 @@ function written(directory: string, text: string): string {
 }
 
 /** Writes the `--command-config` file for Apache Kafka's tools and `samsa`, and returns its path. */
-export function clientProperties(directory: string, { ca, own }: Trust): string {
+export function clientProperties(directory: string, { ca, own }: TrustConfig): string {
   const lines = [
     "security.protocol=SSL",
     "ssl.truststore.type=PEM",
@@ -47,7 +47,7 @@ const java: EncryptedClient = {
   async listTopics(bootstrap, trust, directory) {
     const file = clientProperties(directory, trust);
     const args = ["--bootstrap-server", bootstrap, "--command-config", file, "--list"];
-    const { text, exitCode } = await askKafkaTool("org.apache.kafka.tools.TopicCommand", args);
+    const { text, exitCode } = await runKafkaTool("org.apache.kafka.tools.TopicCommand", args);
     if (exitCode !== 0) throw new Error(text);
   },
 };

@@ -13,16 +13,16 @@ import { inspect } from "node:util";
 import { Kafka } from "@samsa/client";
 import { type Identity, makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
 import {
-  askKafkaTool,
   brokerUnderTest,
   freePorts,
   type NodeSetup,
   type RunningBroker,
   removeSetup,
+  runKafkaTool,
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { clientProperties, encryptedClients, type Trust } from "./encrypted-clients.ts";
+import { clientProperties, encryptedClients, type TrustConfig } from "./encrypted-clients.ts";
 
 /** How long a refused connection may take; most of it is the start of a JVM or Python. */
 const atOnceMs = 30_000;
@@ -86,7 +86,7 @@ after(async () => {
 
 for (const { name, listTopics } of encryptedClients) {
   describe(name, () => {
-    const isRefused = async (bootstrap: string, trust: Trust) => {
+    const isRefused = async (bootstrap: string, trust: TrustConfig) => {
       const startedMs = performance.now();
       const error = await listTopics(bootstrap, trust, setup.directory).then(
         () => assert.fail("it was let in"),
@@ -159,7 +159,7 @@ async function renewTwice(): Promise<void> {
     await writeNodeCertificate();
     const change = ["open", "strict"].map((name) => `listener.name.${name}.ssl.keystore.location=${keystore}`);
     const args = ["--bootstrap-server", strict, "--command-config", file, "--entity-type", "brokers"];
-    const { text, exitCode } = await askKafkaTool("kafka.admin.ConfigCommand", [
+    const { text, exitCode } = await runKafkaTool("kafka.admin.ConfigCommand", [
       ...args,
       ...["--entity-name", "1", "--alter", "--add-config", change.join()],
     ]);

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka, silentLogger } from "@samsa/client";
-import { patientSettings, RunningCluster } from "../cluster/running-cluster.ts";
+import { longTimeoutSettings, RunningCluster } from "../cluster/running-cluster.ts";
 import { CheckedPrograms } from "../our-client/checked-programs.ts";
 import { type BrokerKind, freePorts } from "../targets.ts";
 import { SecuredNodes } from "./secured-nodes.ts";
@@ -28,7 +28,7 @@ for (const [name, kinds] of [
       nodes: ids.length,
       kind: "samsa",
       kinds: kindOf,
-      properties: patientSettings,
+      properties: longTimeoutSettings,
     });
     const ports = await freePorts(2 * ids.length);
     const clientsAt = (id: number) => `127.0.0.1:${ports[id - 1]}`;

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import type { KafkaOptions } from "@samsa/client";
 import { type Identity, makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
-import { SecretSearch } from "../../../../packages/samsa/src/security/secret-search.ts";
+import { SecretLeakDetector } from "../../../../packages/samsa/src/security/secret-leak-detector.ts";
 
 const certificateDays = 2;
 const modules = "org.apache.kafka.common.security";
@@ -120,8 +120,8 @@ export class SecuredNodes {
   }
 
   /** Searches for secrets that must not be in logs or responses. */
-  secretSearch(others: readonly User[]): SecretSearch {
-    const search = new SecretSearch();
+  secretSearch(others: readonly User[]): SecretLeakDetector {
+    const search = new SecretLeakDetector();
     for (const { name, password } of [this.node, this.admin, ...others])
       search.add(`the password of ${name}`, password);
     for (const [at, key] of this.#privateKeys.entries()) search.addKey(`private key ${at}`, key);

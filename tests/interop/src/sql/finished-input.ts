@@ -41,13 +41,13 @@ export const facts: InputSource = {
     { name: "nums", type: "ARRAY<INT>" },
   ],
 };
-export const people: InputSource = {
+export const peopleTable: InputSource = {
   name: "people",
   isTable: true,
   columns: [{ name: "id", type: "VARCHAR" }, ...numbers, ...others],
 };
-export const places: InputSource = { ...people, name: "places" };
-const sources: readonly InputSource[] = [facts, people, places];
+export const placesTable: InputSource = { ...peopleTable, name: "places" };
+const sources: readonly InputSource[] = [facts, peopleTable, placesTable];
 
 const postgresTypes: Readonly<Record<ColumnType, string>> = {
   INT: "int",

@@ -2,7 +2,7 @@
 import type { Random } from "../../../crash/src/random.ts";
 import { RandomExpressions } from "./expressions/random-expressions.ts";
 import type { Column, Term } from "./expressions/terms.ts";
-import { facts, type InputSource, people, places } from "./finished-input.ts";
+import { facts, type InputSource, peopleTable, placesTable } from "./finished-input.ts";
 import { ksqldbRules as rules } from "./ksqldb-rules.ts";
 
 export interface RandomQuery {
@@ -36,7 +36,7 @@ interface Relation {
 export function randomQuery(random: Random): RandomQuery {
   const relation = random.pick([
     single(facts),
-    single(people),
+    single(peopleTable),
     withTable(random),
     ofTables(random),
     byForeignKey(random),
@@ -75,7 +75,7 @@ function single(source: InputSource): Relation {
 function withTable(random: Random): Relation {
   return {
     from: `facts a ${random.pick(["JOIN", "LEFT JOIN"])} people b ON a.person = b.id`,
-    columns: [...columnsOf(facts, "a"), ...columnsOf(people, "b")],
+    columns: [...columnsOf(facts, "a"), ...columnsOf(peopleTable, "b")],
     isTable: false,
     keys: [item("k", "a.person"), item("n", "a.id")],
     arrival: "a.id",
@@ -90,7 +90,11 @@ function ofTables(random: Random): Relation {
       : item("k", join === "RIGHT JOIN" ? "b.id" : "a.id");
   return {
     from: `people a ${join} places b ON a.id = b.id`,
-    columns: [...columnsOf(people, "a").slice(1), ...columnsOf(places, "b").slice(1), ...arraysOf("a.t", "b.t")],
+    columns: [
+      ...columnsOf(peopleTable, "a").slice(1),
+      ...columnsOf(placesTable, "b").slice(1),
+      ...arraysOf("a.t", "b.t"),
+    ],
     isTable: true,
     keys: [key],
     arrival: "",
@@ -100,7 +104,7 @@ function ofTables(random: Random): Relation {
 function byForeignKey(random: Random): Relation {
   return {
     from: `people a ${random.pick(["JOIN", "LEFT JOIN"])} places b ON a.place = b.id`,
-    columns: [...columnsOf(people, "a"), ...columnsOf(places, "b"), ...arraysOf("a.t", "b.t")],
+    columns: [...columnsOf(peopleTable, "a"), ...columnsOf(placesTable, "b"), ...arraysOf("a.t", "b.t")],
     isTable: true,
     keys: [item("k", "a.id")],
     arrival: "",

@@ -4,7 +4,14 @@
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { openTestService, queryFinalRows, runText, type TestService, valueJson, valueText } from "@samsa/sql/testing";
+import {
+  openTestService,
+  queryFinalRows,
+  runStatements,
+  type TestService,
+  valueJson,
+  valueText,
+} from "@samsa/sql/testing";
 import { chosenSeed, createRandom } from "../../../crash/src/random.ts";
 import { finishedInput } from "./finished-input.ts";
 import { Postgres } from "./postgres.ts";
@@ -70,13 +77,13 @@ test(`${queryCount} queries return the same rows as PostgreSQL (seed ${seed})`, 
   const failures: string[] = [];
   for (let done = 0; done < queryCount; done += togetherMax) {
     const service = openTestService();
-    runText(service, input.creations.join("\n"));
+    runStatements(service, input.creations.join("\n"));
     const queries = Array.from({ length: Math.min(togetherMax, queryCount - done) }, () => randomQuery(random));
     const fail = ({ ksqldb, postgres: same }: RandomQuery, error: unknown) =>
       failures.push(`${ksqldb}\n  PostgreSQL: ${same}\n  ${Error.isError(error) ? error.message : error}`);
     const running = queries.filter((query, index) => {
       try {
-        runText(service, `CREATE ${query.makes} q${index} WITH (FORMAT='JSON') AS ${query.ksqldb} EMIT CHANGES;`);
+        runStatements(service, `CREATE ${query.makes} q${index} WITH (FORMAT='JSON') AS ${query.ksqldb} EMIT CHANGES;`);
         return true;
       } catch (error) {
         fail(query, error);
@@ -84,7 +91,7 @@ test(`${queryCount} queries return the same rows as PostgreSQL (seed ${seed})`, 
       }
     });
     for (const change of input.changes)
-      if (typeof change === "string") runText(service, change);
+      if (typeof change === "string") runStatements(service, change);
       else service.write(change.topic, { key: Buffer.from(change.key), value: null, timestamp: 0 });
     for (const query of running)
       await judge(service, query, `q${queries.indexOf(query)}`).catch((error: unknown) => fail(query, error));

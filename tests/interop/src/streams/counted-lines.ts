@@ -30,7 +30,7 @@ export function missingCount(numbers: Written, lineCount: number): number {
   return lineCount - processed.filter((number) => number < lineCount).length;
 }
 
-export function judge(guarantee: Guarantee, lineCount: number, counts: Written, numbers: Written): void {
+export function verifyCounts(guarantee: Guarantee, lineCount: number, counts: Written, numbers: Written): void {
   for (let first = 0; first < Math.min(wordCount, lineCount); first++) {
     const word = `word${first}`;
     const sent = Math.ceil((lineCount - first) / wordCount);

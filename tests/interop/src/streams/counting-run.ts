@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Guarantee, judge, lineOf, missingCount } from "./counted-lines.ts";
+import { type Guarantee, lineOf, missingCount, verifyCounts } from "./counted-lines.ts";
 import { KilledInstances } from "./killed-instances.ts";
 import type { WatchedCluster } from "./watched-cluster.ts";
 import { WrittenRecords } from "./written-records.ts";
@@ -80,7 +80,7 @@ export class CountingRun {
     await this.instances.end();
     const [counts, numbers] = [this.#topic("counts"), this.#topic("numbers")] as const;
     const written = await WrittenRecords.read(this.#cluster.bootstrap, [counts, numbers]);
-    judge(this.#guarantee, this.#lineCount, written.of(counts), written.of(numbers));
+    verifyCounts(this.#guarantee, this.#lineCount, written.of(counts), written.of(numbers));
     return `${this.#lineCount} lines, ${written.countOf(counts)} totals`;
   }
 

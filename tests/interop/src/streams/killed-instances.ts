@@ -9,7 +9,7 @@ import type { WatchedRequest } from "./request-watch.ts";
 import type { InstanceSettings } from "./run-instance.ts";
 import type { WatchedCluster } from "./watched-cluster.ts";
 
-export type Moment = Omit<WatchedRequest, "clientId">;
+export type KillPoint = Omit<WatchedRequest, "clientId">;
 
 const instanceCount = 3;
 /** For busy machines. */
@@ -47,7 +47,7 @@ export class KilledInstances {
   }
 
   /** Resolves when the instance sends that request. */
-  async sends(index: number, moment: Moment): Promise<void> {
+  async sends(index: number, moment: KillPoint): Promise<void> {
     const { clientId, program } = this.#at(index);
     const sent = this.#cluster.watch.next({ ...moment, clientId }, patienceMs);
     await program.during(sent).catch((error: unknown) => assert.fail(`${error}\n${program}`));
@@ -60,7 +60,7 @@ export class KilledInstances {
     await instance.program.restart();
   }
 
-  async kill(index: number, moment: Moment): Promise<void> {
+  async kill(index: number, moment: KillPoint): Promise<void> {
     await this.sends(index, moment);
     await this.restart(index);
   }

@@ -11,7 +11,7 @@ import { Kafka } from "@samsa/client";
 import { streamsGroupDescribeRequest } from "@samsa/protocol/messages/streams-group-describe-request";
 import { streamsGroupDescribeResponse } from "@samsa/protocol/messages/streams-group-describe-response";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
-import { ask } from "../requests/raw-coordinators.ts";
+import { sendRequest } from "../requests/raw-coordinators.ts";
 import {
   brokerUnderTest,
   type NodeSetup,
@@ -49,7 +49,7 @@ after(async () => {
 
 /** The number of active tasks of each member; empty while tasks move. */
 async function taskCounts(groupId: string): Promise<number[]> {
-  const { groups } = await ask(connection, describeGroups, { groupIds: [groupId] }, ["GROUP_ID_NOT_FOUND"]);
+  const { groups } = await sendRequest(connection, describeGroups, { groupIds: [groupId] }, ["GROUP_ID_NOT_FOUND"]);
   if (groups[0]?.groupState !== "Stable") return [];
   return groups[0].members.map(({ assignment }) => assignment.activeTasks.flatMap((ids) => ids.partitions).length);
 }

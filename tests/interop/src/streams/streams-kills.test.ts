@@ -8,7 +8,7 @@
 import { after, before, test } from "node:test";
 import { brokerUnderTest } from "../targets.ts";
 import { CountingRun } from "./counting-run.ts";
-import type { Moment } from "./killed-instances.ts";
+import type { KillPoint } from "./killed-instances.ts";
 import { WatchedCluster } from "./watched-cluster.ts";
 
 const kills = Number(process.env.SAMSA_STREAMS_KILLS ?? 5);
@@ -17,7 +17,7 @@ const killsBetweenRestarts = 10;
 /**
  * The number of moments is not a multiple of the number of instances, so that each instance is killed at each moment.
  */
-const moments: Readonly<Record<"exactly-once" | "at-least-once", readonly Moment[]>> = {
+const moments: Readonly<Record<"exactly-once" | "at-least-once", readonly KillPoint[]>> = {
   "exactly-once": [
     { api: "END_TXN", arrives: true },
     { api: "PRODUCE", arrives: true },
@@ -46,7 +46,7 @@ for (const guarantee of ["exactly-once", "at-least-once"] as const) {
     const run = await CountingRun.start(cluster, guarantee);
     try {
       for (let kill = 0; kill < kills; kill++) {
-        const moment = moments[guarantee][kill % moments[guarantee].length] as Moment;
+        const moment = moments[guarantee][kill % moments[guarantee].length] as KillPoint;
         await run.instances.kill(kill, moment);
         context.diagnostic(`killed at ${moment.api}`);
         if (kill % killsBetweenRestarts === 2) await cluster.restart();

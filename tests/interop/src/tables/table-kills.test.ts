@@ -10,7 +10,7 @@ import { createServer } from "node:net";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kafka } from "@samsa/client";
-import { TablePlace } from "./table-place.ts";
+import { TableFixture } from "./table-fixture.ts";
 import { openReaders } from "./table-readers.ts";
 
 const kills = Number(process.env.SAMSA_TABLE_KILLS ?? 6);
@@ -45,7 +45,7 @@ function startLoad(kafka: Kafka): { end(): Promise<number> } {
 }
 
 test(`each record is exactly one table row after ${kills} kills`, { timeout: 1_200_000 }, async () => {
-  await using place = await TablePlace.open({ "samsa.tables.commit.interval.ms": "200" });
+  await using place = await TableFixture.open({ "samsa.tables.commit.interval.ms": "200" });
   const { store, kafka, catalog } = place;
   await kafka.admin().topics.create([{ name: "orders", partitions, configs: { "samsa.table.name": "orders" } }]);
   const latest = { "samsa.table.name": "customers", "samsa.table.latest": "true" };
@@ -94,7 +94,7 @@ test(`each record is exactly one table row after ${kills} kills`, { timeout: 1_2
 });
 
 test("the catalog gets its port when the writer of a killed broker has released it", async () => {
-  await using place = await TablePlace.open();
+  await using place = await TableFixture.open();
   const holder = createServer()
     .listen(Number(new URL(place.catalog).port), "127.0.0.1")
     .unref();

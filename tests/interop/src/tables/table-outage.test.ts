@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { TablePlace } from "./table-place.ts";
+import { TableFixture } from "./table-fixture.ts";
 
 test("during an object store outage, the table's status reports when the disk will be full", {
   timeout: 240_000,
 }, async () => {
-  await using place = await TablePlace.open({ "samsa.tables.commit.interval.ms": "200" });
+  await using place = await TableFixture.open({ "samsa.tables.commit.interval.ms": "200" });
   const { store, broker, kafka } = place;
   assert(store !== undefined, "needs SAMSA_TABLE_STORE=bucket");
   await place.topics("create", "orders", "--table");

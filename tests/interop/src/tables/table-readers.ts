@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { paths } from "../install.ts";
 import { startDaemon } from "../processes.ts";
 
-export interface TableQuestion {
+export interface TableQuery {
   readonly engine: "duckdb" | "pyiceberg";
   /** The address of the catalog; or `folder`, for the files alone. */
   readonly catalog?: string;
@@ -19,7 +19,7 @@ export interface TableQuestion {
   readonly access?: unknown;
 }
 
-export interface TableReaders<Question = TableQuestion> extends AsyncDisposable {
+export interface TableReaders<Question = TableQuery> extends AsyncDisposable {
   /** Returns the rows. Rejects with the reader's error. */
   ask(question: Question): Promise<readonly (readonly unknown[])[]>;
 }
@@ -31,7 +31,7 @@ export function openReaders(): TableReaders {
 }
 
 /** The catalog is called `samsa`. */
-export function openSpark(catalog: string): TableReaders<Pick<TableQuestion, "sql">> {
+export function openSpark(catalog: string): TableReaders<Pick<TableQuery, "sql">> {
   return openProgram(paths.sparkPython, [join(programs, "spark.py"), catalog, paths.sparkLibs]);
 }
 

@@ -1,13 +1,13 @@
 /** A thousand records, and a SELECT after each, on a node with the default settings. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { TablePlace } from "./table-place.ts";
+import { TableFixture } from "./table-fixture.ts";
 import { openReaders } from "./table-readers.ts";
 
 const records = 1000;
 
 test(`a SELECT after each of ${records} records includes that record`, { timeout: 1_200_000 }, async () => {
-  await using place = await TablePlace.open();
+  await using place = await TableFixture.open();
   await using readers = openReaders();
   await place.topics("create", "orders", "--table", "--partitions", "3");
   const producer = place.kafka.producer();

@@ -4,17 +4,17 @@ import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Registry } from "@samsa/registry";
 import { freePorts } from "../targets.ts";
-import { type ShownTable, TablePlace } from "./table-place.ts";
+import { TableFixture, type TableSummary } from "./table-fixture.ts";
 import { openReaders, openSpark, type TableReaders } from "./table-readers.ts";
 
-let place: TablePlace;
+let place: TableFixture;
 let readers: TableReaders;
 let sparkProgram: ReturnType<typeof openSpark>;
 let registry: Registry;
 
 before(async () => {
   const [registryPort = 0] = await freePorts(1);
-  place = await TablePlace.open({ "samsa.registry.port": String(registryPort) });
+  place = await TableFixture.open({ "samsa.registry.port": String(registryPort) });
   registry = new Registry({ url: `http://127.0.0.1:${registryPort}` });
   readers = openReaders();
   sparkProgram = openSpark(place.catalog);
@@ -29,7 +29,7 @@ after(async () => {
 const spark = (sql: string) => sparkProgram.ask({ sql });
 const duckdb = (sql: string) => readers.ask({ engine: "duckdb", catalog: place.catalog, sql });
 
-async function untilShown(table: string, holds: (shown: ShownTable) => boolean): Promise<void> {
+async function untilShown(table: string, holds: (shown: TableSummary) => boolean): Promise<void> {
   for (const endMs = Date.now() + 60_000; !holds(await place.shown(table)); await sleep(200))
     assert(Date.now() < endMs, `${await place.tables(table)}\n${place.broker.daemon.output().slice(-3000)}`);
 }

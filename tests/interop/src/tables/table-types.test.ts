@@ -3,23 +3,23 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Misfit, parseColumns, parseType, type StructType, type Type, type Value } from "@samsa/values";
 import { extremeRecords, formats } from "../../../../packages/lake/src/testing/extreme-records.ts";
-import { becomes } from "../connect/conditions.ts";
+import { eventuallyEquals } from "../connect/conditions.ts";
 import { PostgresServer } from "../connect/postgres-server.ts";
 import { startSamsaWorker } from "../connect/workers.ts";
 import { freePorts } from "../targets.ts";
 import { cellOf, cellSql } from "./cell-queries.ts";
-import { TablePlace } from "./table-place.ts";
+import { TableFixture } from "./table-fixture.ts";
 import { openReaders, type TableReaders } from "./table-readers.ts";
 
 const engines = ["duckdb", "pyiceberg"] as const;
-let place: TablePlace;
+let place: TableFixture;
 let readers: TableReaders;
 let registry: string;
 let ksql: string;
 
 before(async () => {
   const [port = 0, sqlPort = 0] = await freePorts(2);
-  place = await TablePlace.open({ "samsa.registry.port": String(port), "samsa.sql.port": String(sqlPort) });
+  place = await TableFixture.open({ "samsa.registry.port": String(port), "samsa.sql.port": String(sqlPort) });
   ksql = `http://127.0.0.1:${sqlPort}/ksql`;
   registry = `http://127.0.0.1:${port}`;
   readers = openReaders();
@@ -87,7 +87,7 @@ for (const format of formats)
     await check();
     const state = async () =>
       (await (await fetch(`${place.catalog}/samsa/topics/${topic}`)).json()) as { files: number; unfitRows: number };
-    await becomes(async () => (await state()).files, 1);
+    await eventuallyEquals(async () => (await state()).files, 1);
     await check();
     assert.equal((await state()).unfitRows, records.filter(({ cell }) => cell instanceof Misfit).length);
   });
@@ -120,8 +120,8 @@ test("the results of SQL queries have their keys as columns, in JSON and in Avro
   for (const price of ["12.30", "0.05"])
     await place.kafka.producer().send("sales", { value: `{"city":"Oslo","shop":7,"price":${price}}` });
   const rows = (table: string, listed: string) => read("duckdb", table, parseColumns(listed), "1").catch(String);
-  await becomes(() => rows("CITIES", "CITY string, TOTAL decimal(38,2)"), [{ CITY: "Oslo", TOTAL: 1235n }]);
-  await becomes(
+  await eventuallyEquals(() => rows("CITIES", "CITY string, TOTAL decimal(38,2)"), [{ CITY: "Oslo", TOTAL: 1235n }]);
+  await eventuallyEquals(
     () => rows("SHOPS", "CITY string, SHOP long, TOTAL decimal(38,2)"),
     [{ CITY: "Oslo", SHOP: 7, TOTAL: 1235n }],
   );
@@ -202,9 +202,12 @@ test("a PostgreSQL table with all column types is equal in both engines after in
     INSERT INTO orders VALUES (1, ${large}, ${values(1)}), (2, ${large} || '2', ${values(2)})`);
   await worker.ask("PUT", "/connectors/shop/config", { "connector.class": "postgresql", url: server.url("postgres") });
   const topic = "shop.public.orders";
-  await becomes(async () => (await place.kafka.admin().topics.list()).some(({ name }) => name === topic), true);
+  await eventuallyEquals(
+    async () => (await place.kafka.admin().topics.list()).some(({ name }) => name === topic),
+    true,
+  );
   await place.topics("alter", topic, "--table", "--latest");
-  await becomes(async () => (await place.commit(topic).then(() => place.shown(topic))).rows, 2);
+  await eventuallyEquals(async () => (await place.commit(topic).then(() => place.shown(topic))).rows, 2);
   const types = [["id", "long"], ["large", "string"], ...columns.map((column, at) => [`c${at}`, column[3]])] as [
     string,
     string,
@@ -238,7 +241,7 @@ test("a PostgreSQL table with all column types is equal in both engines after in
       row,
       results.map((result) => result.cells),
     );
-    await becomes(() => read("duckdb", topic, row, "id"), expected);
+    await eventuallyEquals(() => read("duckdb", topic, row, "id"), expected);
     assert.deepEqual(await read("pyiceberg", topic, row, "id"), expected);
   }
   assert.equal((await place.shown(topic)).unfitRows, 0);

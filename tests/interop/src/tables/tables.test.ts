@@ -5,10 +5,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Kafka } from "@samsa/client";
 import { Registry } from "@samsa/registry";
 import { freePorts } from "../targets.ts";
-import { TablePlace } from "./table-place.ts";
+import { TableFixture } from "./table-fixture.ts";
 import { openReaders, type TableReaders } from "./table-readers.ts";
 
-let place: TablePlace;
+let place: TableFixture;
 let catalog: string;
 let readers: TableReaders;
 let kafka: Kafka;
@@ -16,7 +16,7 @@ let registry: Registry;
 
 before(async () => {
   const [registryPort = 0] = await freePorts(1);
-  place = await TablePlace.open({
+  place = await TableFixture.open({
     "samsa.tables.commit.interval.ms": "1000",
     "samsa.registry.port": String(registryPort),
   });

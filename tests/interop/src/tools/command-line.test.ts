@@ -18,7 +18,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { askTools, settled } from "./tool-transcript.ts";
+import { runTools, settled } from "./tool-transcript.ts";
 
 const kafkaScript = join(import.meta.dirname, "../../../../packages/samsa/container/opt/kafka/bin/kafka-tool");
 
@@ -48,7 +48,7 @@ async function json<Value>(call: string): Promise<Value> {
 
 /** All calls must succeed. */
 async function kafka(...calls: string[]): Promise<string[]> {
-  const answers = await askTools(calls, setup);
+  const answers = await runTools(calls, setup);
   return answers.map((answer, index) => {
     assert(answer.endsWith("exit 0\n"), `${calls[index]}\n${answer}`);
     return answer.slice(0, -"exit 0\n".length);

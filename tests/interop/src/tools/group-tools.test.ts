@@ -10,7 +10,13 @@ import { oneCoordinatorPartition } from "../groups/coordinator-history.ts";
 import { createTopics } from "../requests/admin.ts";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
 import { findCoordinator } from "../requests/raw-coordinators.ts";
-import { ConsumerMember, commitOffsets, joinClassicGroup, nobody, settle } from "../requests/raw-groups.ts";
+import {
+  ConsumerMember,
+  commitOffsets,
+  emptyMember,
+  joinClassicGroup,
+  waitForStableGroup,
+} from "../requests/raw-groups.ts";
 import { produce, unverifiedTransactions } from "../requests/raw-log-requests.ts";
 import { StreamsMember, settleTasks } from "../requests/raw-streams-member.ts";
 import { TransactionalProducer } from "../requests/raw-transactions.ts";
@@ -84,10 +90,10 @@ test("Kafka's tools manage groups, their offsets and their configurations", asyn
     (memberId) => new ConsumerMember(connection, { groupId: "consumer", memberId }, { subscribedTopicNames: [topic] }),
   );
   const [first] = members;
-  await settle(members, 2);
+  await waitForStableGroup(members, 2);
   if (first !== undefined) await commitOffsets(connection, first, [{ topic, partition: 0, offset: 5 }]);
   for (const groupId of ["empty", "doomed"]) {
-    await commitOffsets(connection, { groupId, ...nobody }, [
+    await commitOffsets(connection, { groupId, ...emptyMember }, [
       { topic, partition: 0, offset: 4 },
       { topic, partition: 1, offset: 0 },
     ]);

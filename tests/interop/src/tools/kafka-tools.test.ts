@@ -5,12 +5,12 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import {
-  askKafkaTool,
   brokerUnderTest,
   kafkaTool,
   type NodeSetup,
   type RunningBroker,
   removeSetup,
+  runKafkaTool,
   setUpNode,
   startBroker,
 } from "../targets.ts";
@@ -29,10 +29,10 @@ after(async () => {
 });
 
 const topics = (...args: string[]) =>
-  askKafkaTool("org.apache.kafka.tools.TopicCommand", ["--bootstrap-server", setup.bootstrap, ...args]);
+  runKafkaTool("org.apache.kafka.tools.TopicCommand", ["--bootstrap-server", setup.bootstrap, ...args]);
 const configs = (...args: string[]) =>
-  askKafkaTool("kafka.admin.ConfigCommand", ["--bootstrap-server", setup.bootstrap, ...args]);
-const quorum = (...args: string[]) => askKafkaTool("org.apache.kafka.tools.MetadataQuorumCommand", args);
+  runKafkaTool("kafka.admin.ConfigCommand", ["--bootstrap-server", setup.bootstrap, ...args]);
+const quorum = (...args: string[]) => runKafkaTool("org.apache.kafka.tools.MetadataQuorumCommand", args);
 
 test("topics are created, listed, described, altered and deleted", async () => {
   const created = await topics(
@@ -182,7 +182,7 @@ test("the quorum is described through the broker and through the controller", as
 
 test("topic and broker configs are described through the controller", async () => {
   const way = ["--bootstrap-controller", setup.controller];
-  const altered = await askKafkaTool("kafka.admin.ConfigCommand", [
+  const altered = await runKafkaTool("kafka.admin.ConfigCommand", [
     ...way,
     "--alter",
     "--entity-type",
@@ -197,7 +197,7 @@ test("topic and broker configs are described through the controller", async () =
     (await configs("--describe", "--entity-type", "brokers", "--entity-name", "1")).text,
     /log\.cleaner\.threads=3/,
   );
-  const described = await askKafkaTool("kafka.admin.ConfigCommand", [
+  const described = await runKafkaTool("kafka.admin.ConfigCommand", [
     ...way,
     "--describe",
     "--entity-type",
@@ -210,7 +210,7 @@ test("topic and broker configs are described through the controller", async () =
 
 test("ConsoleConsumer reads the records that ProducerPerformance writes", async () => {
   await topics("--create", "--topic", "performance");
-  const produced = await askKafkaTool("org.apache.kafka.tools.ProducerPerformance", [
+  const produced = await runKafkaTool("org.apache.kafka.tools.ProducerPerformance", [
     ...["--topic", "performance", "--num-records", "20000", "--record-size", "300", "--throughput", "-1"],
     ...["--producer-props", `bootstrap.servers=${setup.bootstrap}`, "acks=all", "batch.size=65536", "linger.ms=5"],
   ]);
@@ -235,7 +235,7 @@ test("ConsoleConsumer reads the records that ProducerPerformance writes", async 
 
 test("Kafka's tools look up offsets by timestamp", async () => {
   const offsets = (time: string) =>
-    askKafkaTool("org.apache.kafka.tools.GetOffsetShell", [
+    runKafkaTool("org.apache.kafka.tools.GetOffsetShell", [
       "--bootstrap-server",
       setup.bootstrap,
       "--topic",
@@ -250,13 +250,13 @@ test("Kafka's tools look up offsets by timestamp", async () => {
 });
 
 test("the cluster and its features are described", async () => {
-  const cluster = await askKafkaTool("org.apache.kafka.tools.ClusterTool", [
+  const cluster = await runKafkaTool("org.apache.kafka.tools.ClusterTool", [
     "cluster-id",
     "--bootstrap-server",
     setup.bootstrap,
   ]);
   assert.match(cluster.text, new RegExp(`Cluster ID: ${setup.clusterId}`));
-  const features = await askKafkaTool("org.apache.kafka.tools.FeatureCommand", [
+  const features = await runKafkaTool("org.apache.kafka.tools.FeatureCommand", [
     "--bootstrap-server",
     setup.bootstrap,
     "describe",
@@ -266,7 +266,7 @@ test("the cluster and its features are described", async () => {
     features.text,
     /Feature: metadata\.version\s+SupportedMinVersion: 3\.3-IV3\s+SupportedMaxVersion: (4\.3-IV\d|UNKNOWN 33)\s+FinalizedVersionLevel: 4\.3-IV\d/,
   );
-  const versions = await askKafkaTool("org.apache.kafka.tools.BrokerApiVersionsCommand", [
+  const versions = await runKafkaTool("org.apache.kafka.tools.BrokerApiVersionsCommand", [
     "--bootstrap-server",
     setup.bootstrap,
   ]);

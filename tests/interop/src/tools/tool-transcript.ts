@@ -44,7 +44,7 @@ export interface TranscriptOptions {
 export async function followTranscript(path: string, options: TranscriptOptions): Promise<void> {
   const recorded = readFileSync(path, "utf8");
   const calls = recorded.split("\n").filter((line) => line.startsWith(callMark));
-  const answers = await askTools(
+  const answers = await runTools(
     calls.map((call) => call.slice(callMark.length)),
     options,
   );
@@ -55,7 +55,7 @@ export async function followTranscript(path: string, options: TranscriptOptions)
 }
 
 /** The output of each call, with the exit code in the last line. */
-export async function askTools(
+export async function runTools(
   calls: readonly string[],
   { bootstrap, directory }: Omit<TranscriptOptions, "broker">,
 ): Promise<string[]> {

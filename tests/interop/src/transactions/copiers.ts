@@ -18,8 +18,8 @@ export interface CopyJob {
   readonly recordsMax: number;
 }
 
-export const moments = ["begun", "sent", "committed"] as const;
-export type Moment = (typeof moments)[number];
+export const killPoints = ["begun", "sent", "committed"] as const;
+export type KillPoint = (typeof killPoints)[number];
 
 const copierClients = {
   librdkafka: [paths.python, join(import.meta.dirname, "..", "..", "clients", "copier.py")],
@@ -59,7 +59,7 @@ export class Copiers {
   }
 
   /** Waits until all copiers together have printed this moment `times` times. Returns the last one that did. */
-  async reach(moment: Moment, times: number): Promise<Daemon> {
+  async reach(moment: KillPoint, times: number): Promise<Daemon> {
     const signal = AbortSignal.timeout(reachedWithinMs);
     let seen = 0;
     try {

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { buildRecordBatch } from "@samsa/protocol/records";
-import { MemberGroup, quickGroups } from "../groups/group-members.ts";
+import { fastGroupSettings, MemberGroup } from "../groups/group-members.ts";
 import { run } from "../processes.ts";
 import { createTopics } from "../requests/admin.ts";
 import { openRawConnection } from "../requests/raw-connection.ts";
@@ -19,7 +19,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { Copiers, moments } from "./copiers.ts";
+import { Copiers, killPoints } from "./copiers.ts";
 
 /** Fewer with Apache Kafka, which takes seconds to start. */
 const kills = Number(process.env.SAMSA_COPY_KILLS ?? (brokerUnderTest === "samsa" ? 50 : 10));
@@ -38,7 +38,7 @@ let broker: RunningBroker;
 
 before(async () => {
   const properties = {
-    ...quickGroups,
+    ...fastGroupSettings,
     // A killed copier restarts at once, and waits until the session of its predecessor has expired.
     "group.consumer.session.timeout.ms": "1000",
     "group.consumer.heartbeat.interval.ms": "200",
@@ -67,7 +67,7 @@ async function feed(from: number): Promise<number> {
 async function killAgainAndAgain(copiers: Copiers): Promise<number> {
   let fed = 0;
   for (let kill = 1; kill <= kills; kill++) {
-    const moment = moments[kill % moments.length] ?? "sent";
+    const moment = killPoints[kill % killPoints.length] ?? "sent";
     // Starts waiting before the input is sent, because the copiers may have copied everything by the time that it is.
     const reaching = copiers.reach(moment, 1 + (kill % transactionsBeforeKillMax));
     const [reached, end] = await Promise.all([reaching, feed(fed)]);

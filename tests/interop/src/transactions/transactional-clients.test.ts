@@ -8,7 +8,7 @@ import { after, before, describe, test } from "node:test";
 import { decodeMessage, errorCode } from "@samsa/protocol";
 import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-request";
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
-import { type MemberClient, MemberGroup, memberClients, quickGroups } from "../groups/group-members.ts";
+import { fastGroupSettings, type MemberClient, MemberGroup, memberClients } from "../groups/group-members.ts";
 import { createTopics } from "../requests/admin.ts";
 import { openRawConnection } from "../requests/raw-connection.ts";
 import {
@@ -30,7 +30,7 @@ let broker: RunningBroker;
 
 before(async () => {
   const properties = {
-    ...quickGroups,
+    ...fastGroupSettings,
     "transaction.state.log.num.partitions": "3",
     "transaction.abort.timed.out.transaction.cleanup.interval.ms": "200",
   };

@@ -11,8 +11,7 @@ import assert from "node:assert";
 import { type Consumer, Kafka, KafkaError, type Producer, text } from "@samsa/client";
 import { createBufferPool, type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import { Administrator } from "../administrator.ts";
-import { drawApis } from "../apis.ts";
+import { randomApiVersions } from "../apis.ts";
 import { Client } from "../client.ts";
 import { openGate } from "../gate.ts";
 import { nothingLeftHanging } from "../invariants.ts";
@@ -21,6 +20,7 @@ import { Refusals } from "../refusals/refusals.ts";
 import { refusingWorld } from "../refusals/refusing-world.ts";
 import { afterWork } from "../refusals/troubles.ts";
 import { SimulatedNode } from "../simulated-node.ts";
+import { TopicChurnClient } from "../topic-churn-client.ts";
 import { Workload } from "../workload.ts";
 
 const nodeHost = "node";
@@ -152,7 +152,7 @@ class ClientScenario {
       timeoutMs: 2000,
     });
     const { random } = this.#director;
-    await new Administrator(new Workload(random, drawApis(random)), client).createForSure({
+    await new TopicChurnClient(new Workload(random, randomApiVersions(random)), client).createForSure({
       name: topic,
       partitions,
       configs: [],

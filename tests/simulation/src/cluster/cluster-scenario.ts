@@ -12,13 +12,13 @@ import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { noLeader } from "@samsa/metadata/image";
 import { Pending } from "../pending.ts";
 import { connect, read, readUntil, topic, transact, transactionalTopic, type Written, write } from "./clients.ts";
-import { shuffled, sleep, strike, until } from "./fates.ts";
+import { injectFault, shuffled, sleep, until } from "./fates.ts";
 import { acknowledgedIsKept } from "./invariants/acknowledged-is-kept.ts";
 import { SeenRecords } from "./invariants/consumers-never-go-back.ts";
 import { OneLeaderPerEpoch } from "./invariants/one-leader-per-epoch.ts";
 import { type ReplicaContent, replicasAgree } from "./invariants/replicas-agree.ts";
 import { type TransactionEnd, transactionsAreWhole } from "./invariants/transactions-are-whole.ts";
-import { drawTopology, type Topology } from "./topology.ts";
+import { randomTopology, type Topology } from "./topology.ts";
 
 const eventsMax = 40_000_000;
 const strikes = 8;
@@ -72,7 +72,7 @@ class ClusterScenario {
     const named = (host: string): Logger => (host.startsWith("node-") ? logger.child(host) : silentLogger);
     this.#simulation = createSimulation({ seed, logger: named });
     const { random } = this.#director;
-    this.#topology = drawTopology(random);
+    this.#topology = randomTopology(random);
     this.#isDurable = random.integer(2) === 0;
     this.#cluster = new SimulatedCluster(this.#simulation, {
       nodes: this.#topology.nodes,
@@ -208,7 +208,7 @@ class ClusterScenario {
     const simulation = this.#simulation;
     const { conditions } = simulation.network;
     const calm = { ...conditions };
-    await strike(
+    await injectFault(
       {
         world: this.#director,
         nodes: cluster.ids,

@@ -8,7 +8,7 @@
  */
 import type { World } from "@samsa/env";
 
-export interface Fates {
+export interface NodeFaults {
   readonly world: World;
   readonly nodes: readonly number[];
   /** Brokers that are not controllers: losing their disk loses no vote. */
@@ -37,7 +37,7 @@ export interface Fates {
 
 const wholeMsMax = 60_000;
 
-export async function strike(fates: Fates, count: number): Promise<void> {
+export async function injectFault(fates: NodeFaults, count: number): Promise<void> {
   const { random } = fates.world;
   for (let index = 0; index < count; index++) {
     await sleep(fates, 200 + random.integer(3000));
@@ -46,7 +46,7 @@ export async function strike(fates: Fates, count: number): Promise<void> {
   fates.heal();
 }
 
-async function one(fates: Fates): Promise<void> {
+async function one(fates: NodeFaults): Promise<void> {
   const { random } = fates.world;
   const [first = 1, ...others] = shuffled(fates.nodes, random);
   switch (random.integer(9)) {
@@ -88,7 +88,7 @@ const crashMsMax = 1500;
 const awayMsMax = 12_000;
 
 /** Both the crashes and the restarts are in random order. */
-async function crashTogether(fates: Fates, nodes: readonly number[]): Promise<void> {
+async function crashTogether(fates: NodeFaults, nodes: readonly number[]): Promise<void> {
   const { random } = fates.world;
   await until(fates, () => fates.isWhole());
   const crashed = nodes.slice(0, 2 + random.integer(nodes.length - 1));
@@ -119,12 +119,12 @@ export function shuffled(items: readonly number[], random: World["random"]): num
   return items.flatMap(() => left.splice(random.integer(left.length), 1));
 }
 
-export function sleep({ world }: Pick<Fates, "world">, ms: number): Promise<void> {
+export function sleep({ world }: Pick<NodeFaults, "world">, ms: number): Promise<void> {
   return new Promise((resolve) => void world.clock.setTimer(ms, resolve));
 }
 
 /** Rejects if the condition does not become true in time. */
-export async function until(fates: Pick<Fates, "world">, holds: () => boolean): Promise<void> {
+export async function until(fates: Pick<NodeFaults, "world">, holds: () => boolean): Promise<void> {
   const { clock } = fates.world;
   const deadlineMs = clock.monotonicMs() + wholeMsMax;
   while (!holds()) {

@@ -15,7 +15,7 @@ export interface Topology {
   readonly replicas: number;
 }
 
-export function drawTopology(random: Random): Topology {
+export function randomTopology(random: Random): Topology {
   const controllers = random.integer(3) === 0 ? 5 : 3;
   if (random.integer(2) === 0)
     return { nodes: controllers, controllers, brokers: controllers, brokersAlone: [], replicas: controllers };

@@ -3,7 +3,7 @@
  * away at times. Its rows and its fetched records equal its committed records.
  */
 import assert from "node:assert/strict";
-import { Deadline, readOnce } from "@samsa/client/internals";
+import { Deadline, fetchOnce } from "@samsa/client/internals";
 import type { Logger, Random } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { type CommittedRecord, CommittedRecords } from "./committed-records.ts";
@@ -211,7 +211,7 @@ class CombinationsScenario {
         isReadCommitted: true,
         bytesMax: 1e6,
       };
-      const read = await readOnce(kafka.cluster, { topic, partition, offset }, options).catch(() => undefined);
+      const read = await fetchOnce(kafka.cluster, { topic, partition, offset }, options).catch(() => undefined);
       if (read === undefined) return false;
       for (let taken = read.records.take(); taken.length > 0; taken = read.records.take())
         for (const { offset: at, key, value } of taken)

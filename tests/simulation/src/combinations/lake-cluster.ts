@@ -4,11 +4,11 @@ import { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { SimulatedBucket, type Simulation } from "@samsa/env/simulated";
-import { StoredVersions, type Tables } from "@samsa/lake";
+import { MetadataFileVersions, type Tables } from "@samsa/lake";
 import { readTableRows } from "@samsa/lake/testing";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
-import { ForgetfulStore } from "../tables/forgetful-store.ts";
+import { LossyStore } from "../tables/lossy-store.ts";
 import { SimulatedWriter, warehouseIn } from "../tables/simulated-writer.ts";
 
 const settings = {
@@ -30,13 +30,13 @@ export class LakeCluster {
   readonly simulation: Simulation;
   readonly cluster: SimulatedCluster;
   readonly remoteStorage = new SimulatedBucket();
-  readonly tableStore: ForgetfulStore;
+  readonly tableStore: LossyStore;
   readonly #writers = new Map<number, SimulatedWriter>();
   #kafka: Kafka | undefined;
 
   constructor(simulation: Simulation) {
     this.simulation = simulation;
-    this.tableStore = new ForgetfulStore(simulation);
+    this.tableStore = new LossyStore(simulation);
     this.cluster = new SimulatedCluster(simulation, {
       nodes: { 1: ["broker", "controller"], 2: ["broker"] },
       settings,
@@ -126,8 +126,8 @@ export class LakeCluster {
     return readTableRows(warehouseIn(this.tableStore.calm), table);
   }
 
-  versionOf(table: string): ReturnType<StoredVersions["load"]> {
-    return new StoredVersions(warehouseIn(this.tableStore.calm), table).load();
+  versionOf(table: string): ReturnType<MetadataFileVersions["load"]> {
+    return new MetadataFileVersions(warehouseIn(this.tableStore.calm), table).load();
   }
 
   async stop(): Promise<void> {

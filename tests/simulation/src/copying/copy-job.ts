@@ -3,7 +3,7 @@
  * offsets in the same transaction. After any error it starts again from the committed state.
  */
 import { buildRecordBatch, endOfBatch, forEachRecord } from "@samsa/protocol/records";
-import { type Client, NoAnswerError } from "../client.ts";
+import { type Client, NoResponseError } from "../client.ts";
 import { copyApis, type TransactionApis } from "./copy-apis.ts";
 import type { Membership } from "./membership.ts";
 import { accepted, RefusedError } from "./refused-error.ts";
@@ -53,7 +53,7 @@ export class CopyJob {
           await client.sleep(roundPauseMs);
         }
       } catch (error) {
-        if (!(error instanceof NoAnswerError || error instanceof RefusedError)) throw error;
+        if (!(error instanceof NoResponseError || error instanceof RefusedError)) throw error;
         await client.sleep(retryPauseMs);
       }
     }
@@ -91,7 +91,7 @@ export class CopyJob {
     await this.#write(partition, values);
     await this.#commitOffset(partition, position + values.length);
     await this.#end(!isAborted);
-    if (this.#options.drawLostAnswer()) throw new NoAnswerError("the answer to EndTxn got lost");
+    if (this.#options.drawLostAnswer()) throw new NoResponseError("the answer to EndTxn got lost");
     if (isAborted) this.transactions.aborted++;
     else {
       this.transactions.committed++;

@@ -10,13 +10,13 @@ import { type BufferPool, createBufferPool, type Logger, silentLogger, type Worl
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch } from "@samsa/protocol/records";
-import { Administrator } from "../administrator.ts";
-import { drawApis } from "../apis.ts";
-import { Client, NoAnswerError } from "../client.ts";
+import { randomApiVersions } from "../apis.ts";
+import { Client, NoResponseError } from "../client.ts";
 import { openGate } from "../gate.ts";
 import { noBufferHeld, nothingLeftHanging } from "../invariants.ts";
 import { Pending } from "../pending.ts";
 import { SimulatedNode } from "../simulated-node.ts";
+import { TopicChurnClient } from "../topic-churn-client.ts";
 import { Workload } from "../workload.ts";
 import { committedValues } from "./committed-values.ts";
 import { copyApis, transactionApis } from "./copy-apis.ts";
@@ -142,7 +142,7 @@ class CopyScenario {
   /** Creates topics, coordinators and the input before the first fault. */
   async #prepare(client: Client): Promise<void> {
     const { random } = this.#director;
-    const administrator = new Administrator(new Workload(random, drawApis(random)), client);
+    const administrator = new TopicChurnClient(new Workload(random, randomApiVersions(random)), client);
     for (const name of [input, output]) {
       await administrator.createForSure({ name, partitions, configs: [], isSecond: false });
     }
@@ -279,7 +279,7 @@ class CopyScenario {
       try {
         return await attempt();
       } catch (error) {
-        const isPassing = error instanceof NoAnswerError || error instanceof RefusedError;
+        const isPassing = error instanceof NoResponseError || error instanceof RefusedError;
         if (!isPassing || (error instanceof RefusedError && error.code === errorCode.UNKNOWN_SERVER_ERROR)) throw error;
         await this.#sleep(retryPauseMs);
       }

@@ -18,7 +18,7 @@ export interface Membership {
   /** The generation, or the member epoch. */
   readonly epoch: number;
   readonly owned: readonly number[];
-  /** Resolves when the group has assigned its partitions. Rejects with `RefusedError` or `NoAnswerError`. */
+  /** Resolves when the group has assigned its partitions. Rejects with `RefusedError` or `NoResponseError`. */
   join(): Promise<void>;
   /** Must be called frequently. Rejects if the member must rejoin. */
   heartbeat(): Promise<void>;

@@ -8,11 +8,11 @@
  */
 import { text } from "@samsa/client";
 import { type Logger, silentLogger } from "@samsa/env";
-import { OddTopics } from "./odd-topics.ts";
-import { RecordsInTrouble } from "./records-in-trouble.ts";
+import { RecordsUnderFaults } from "./records-under-faults.ts";
 import { hostsOf, Stage } from "./stage.ts";
-import { TransactionsInTrouble } from "./transactions-in-trouble.ts";
-import { drawTrouble, type Targets } from "./troubles.ts";
+import { TransactionsUnderFaults } from "./transactions-under-faults.ts";
+import { randomFault, type Targets } from "./troubles.ts";
+import { UnusualTopics } from "./unusual-topics.ts";
 
 const troubles = 40;
 
@@ -33,8 +33,8 @@ export async function runRefusedClients(
   { logger = silentLogger }: { readonly logger?: Logger } = {},
 ): Promise<RefusedClientsResult> {
   const stage = new Stage(seed, logger);
-  const records = new RecordsInTrouble(stage);
-  const transactions = new TransactionsInTrouble(stage);
+  const records = new RecordsUnderFaults(stage);
+  const transactions = new TransactionsUnderFaults(stage);
   await stage.play(play(stage, records, transactions));
   return {
     seed,
@@ -47,12 +47,12 @@ export async function runRefusedClients(
   };
 }
 
-async function play(stage: Stage, records: RecordsInTrouble, transactions: TransactionsInTrouble): Promise<void> {
+async function play(stage: Stage, records: RecordsUnderFaults, transactions: TransactionsUnderFaults): Promise<void> {
   const { random } = stage.director;
   await stage.cluster.start();
   const observer = stage.observer();
   await stage.createTopics(observer, { ...records.topics, ...transactions.topics });
-  const odd = new OddTopics(stage);
+  const odd = new UnusualTopics(stage);
   await odd.create(observer);
   stage.refusals.transactionVersion = random.integer(3);
   const kafka = stage.client("producer");
@@ -81,7 +81,7 @@ async function play(stage: Stage, records: RecordsInTrouble, transactions: Trans
   const pauseMs = 20 + random.integer(600);
   for (let count = 0; count < troubles; count++) {
     await stage.sleep(random.integer(pauseMs));
-    drawTrouble(stage.refusals, random, targets);
+    randomFault(stage.refusals, random, targets);
   }
   stage.refusals.end();
   stage.logger.info("peace");

@@ -9,7 +9,7 @@
 import { type Kafka, KafkaError, text } from "@samsa/client";
 import { type Logger, silentLogger } from "@samsa/env";
 import { hostsOf, Stage } from "./stage.ts";
-import { drawTrouble } from "./troubles.ts";
+import { randomFault } from "./troubles.ts";
 
 const topic = "orders";
 const group = "readers";
@@ -108,7 +108,7 @@ class RefusedGroups {
     const pauseMs = 50 + random.integer(1000);
     for (let count = 0; count < troubles; count++) {
       await stage.sleep(random.integer(pauseMs));
-      if (random.integer(12) > 0) drawTrouble(stage.refusals, random, targets);
+      if (random.integer(12) > 0) randomFault(stage.refusals, random, targets);
       else {
         const apis = ["JOIN_GROUP", "HEARTBEAT", "CONSUMER_GROUP_HEARTBEAT", "OFFSET_COMMIT"] as const;
         stage.refusals.refuse({ apis, item: group, error: "GROUP_AUTHORIZATION_FAILED", forMs: 3000, times: 1 });

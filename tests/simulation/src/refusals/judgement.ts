@@ -19,7 +19,7 @@ interface RefusedTopic {
  * Returns the response to a request that is not forwarded to the broker: for a refused group or transactional id, and
  * for logins, which these brokers do not support.
  */
-export function ownAnswer(
+export function ownResponse(
   refusals: Refusals,
   asked: Asked & { readonly broker: string; readonly client: { isKnown: boolean } },
 ): Fields | undefined {
@@ -116,7 +116,7 @@ function addErrors({ partitions }: RefusableApi, answer: Fields, { topic, errors
  * Changes the metadata in responses while partitions have no leader, and the supported API versions. Returns whether
  * anything was changed.
  */
-export function rewriteAnswer(refusals: Refusals, name: RefusableName, answer: Fields): boolean {
+export function rewriteResponse(refusals: Refusals, name: RefusableName, answer: Fields): boolean {
   if (name === "API_VERSIONS") {
     const logins = [apiKey.SASL_HANDSHAKE, apiKey.SASL_AUTHENTICATE];
     const served = answer.apiKeys as Fields[];

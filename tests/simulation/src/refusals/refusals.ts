@@ -27,9 +27,9 @@ export interface Refusal {
  * What happens to a response. `throttledMs`: it says that the client is throttled, and the broker does not read from
  * the connection for that time.
  */
-export type AnswerFate = "given" | "lost" | { readonly lateMs: number } | { readonly throttledMs: number };
+export type ResponseFault = "given" | "lost" | { readonly lateMs: number } | { readonly throttledMs: number };
 
-export interface Trouble {
+export interface InjectedFault {
   /** The refused item, or a broker's host. */
   readonly item: string;
   readonly fromMs: number;
@@ -38,17 +38,17 @@ export interface Trouble {
 
 interface Active extends Refusal {
   readonly untilMs: number;
-  readonly trouble: Trouble;
+  readonly trouble: InjectedFault;
   timesLeft: number;
 }
 
 interface AnswerInDanger {
   readonly api: RefusableName;
-  readonly fate: AnswerFate;
+  readonly fate: ResponseFault;
 }
 
 export class Refusals {
-  readonly troubles: Trouble[] = [];
+  readonly troubles: InjectedFault[] = [];
   /** How often each fault has occurred. */
   readonly counts = new Map<string, number>();
   /** The `transaction.version` that brokers report, if it differs from the real one. */
@@ -74,7 +74,7 @@ export class Refusals {
   }
 
   /** Applies `fate` to the next response of this API. */
-  endanger(api: RefusableName, fate: AnswerFate): void {
+  endanger(api: RefusableName, fate: ResponseFault): void {
     this.#answers.push({ api, fate });
   }
 
@@ -111,7 +111,7 @@ export class Refusals {
     return errorCode[refusal.error];
   }
 
-  fateOf(api: RefusableName, host: string): AnswerFate {
+  fateOf(api: RefusableName, host: string): ResponseFault {
     const index = this.#answers.findIndex((each) => each.api === api);
     if (index < 0) return "given";
     const [drawn] = this.#answers.splice(index, 1);
@@ -150,7 +150,7 @@ export class Refusals {
     return ends.length === 0 ? undefined : Math.max(...ends);
   }
 
-  #trouble(item: string, forMs: number): Trouble {
+  #trouble(item: string, forMs: number): InjectedFault {
     const trouble = { item, fromMs: this.#now(), untilMs: this.#now() + forMs };
     this.troubles.push(trouble);
     return trouble;

@@ -14,8 +14,8 @@ import {
   errorCode,
   Reader,
 } from "@samsa/protocol";
-import { contentOf, FrameCutter } from "./frame-cutter.ts";
-import { ownAnswer, refuseParts, rewriteAnswer } from "./judgement.ts";
+import { contentOf, FrameSplitter } from "./frame-splitter.ts";
+import { ownResponse, refuseParts, rewriteResponse } from "./judgement.ts";
 import { type Fields, type RefusableApi, type RefusableName, refusableApi } from "./refusable-apis.ts";
 import type { Refusals } from "./refusals.ts";
 
@@ -54,8 +54,8 @@ const ownAnswerMs = 0.5;
 export class RefusingLink implements Connection, ConnectionOwner {
   readonly #options: LinkOptions;
   readonly #client: ConnectionOwner;
-  readonly #requests = new FrameCutter();
-  readonly #answers = new FrameCutter();
+  readonly #requests = new FrameSplitter();
+  readonly #answers = new FrameSplitter();
   readonly #scratch = Buffer.alloc(readBytes);
   readonly #exchanges: Exchange[] = [];
   #connection: Connection | undefined;
@@ -154,7 +154,7 @@ export class RefusingLink implements Connection, ConnectionOwner {
     const { refusals, broker, client } = this.#options;
     client.asked(name);
     const fields = api.request.decode(new Reader(content, bodyStart), version) as Fields;
-    const own = ownAnswer(refusals, { name, api, fields, broker, client });
+    const own = ownResponse(refusals, { name, api, fields, broker, client });
     if (own !== undefined) {
       this.#exchanges.push({ ...exchange, amend: undefined, isAtBroker: false });
       this.#answerWith(this.#exchanges.at(-1) as Exchange, own, ownAnswerMs);
@@ -216,7 +216,7 @@ export class RefusingLink implements Connection, ConnectionOwner {
     if (!isUnknownVersion) {
       const fields = api.response.decode(new Reader(content, bodyStart), version) as Fields;
       amend?.(fields);
-      if (rewriteAnswer(refusals, name, fields) || amend !== undefined) this.#answerWith(exchange, fields, 0);
+      if (rewriteResponse(refusals, name, fields) || amend !== undefined) this.#answerWith(exchange, fields, 0);
     }
     const fate = refusals.fateOf(name, broker);
     if (fate === "lost") this.#lose();

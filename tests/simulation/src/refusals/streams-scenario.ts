@@ -11,7 +11,7 @@ import { compareWork, everythingIsDone, expectedWork, type Guarantee, writeEvent
 import { applicationId, partitionsOf } from "../streams/counting-application.ts";
 import { SimulatedInstance } from "../streams/simulated-instance.ts";
 import { hostsOf, Stage } from "./stage.ts";
-import { drawTrouble } from "./troubles.ts";
+import { randomFault } from "./troubles.ts";
 
 const instances = 2;
 const troubles = 25;
@@ -101,7 +101,7 @@ async function disturb(stage: Stage): Promise<void> {
   const pauseMs = 50 + random.integer(800);
   for (let count = 0; count < troubles; count++) {
     await stage.sleep(random.integer(pauseMs));
-    drawTrouble(stage.refusals, random, targets);
+    randomFault(stage.refusals, random, targets);
   }
   stage.refusals.end();
 }

@@ -65,7 +65,7 @@ const ofTransactions: readonly RefusableName[] = [
   "END_TXN",
 ];
 
-export function drawTrouble(refusals: Refusals, random: Random, targets: Targets): void {
+export function randomFault(refusals: Refusals, random: Random, targets: Targets): void {
   const one = <Item>(items: readonly Item[]): Item => items[random.integer(items.length)] as Item;
   const { groups = [], groupApis = [], transactionalIds = [], answers, brokers, partitionApis } = targets;
   const item = one(targets.partitions);

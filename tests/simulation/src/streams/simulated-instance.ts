@@ -3,7 +3,7 @@ import assert from "node:assert";
 import type { World } from "@samsa/env";
 import type { Simulation } from "@samsa/env/simulated";
 import { type Application, KafkaError, StepError, type View } from "@samsa/streams";
-import { runOn } from "@samsa/streams/internals";
+import { runWithWorld } from "@samsa/streams/internals";
 import { sleep } from "../cluster/fates.ts";
 import type { Guarantee } from "./counted-work.ts";
 import { applicationId, countingApplication, totalsStore } from "./counting-application.ts";
@@ -59,7 +59,7 @@ export class SimulatedInstance {
       startTimeoutMs: 60_000,
       rebalanceTimeoutMs: 10_000,
     };
-    this.#running = runOn(countingApplication(world, hangs), running, this.disk.storage(world));
+    this.#running = runWithWorld(countingApplication(world, hangs), running, this.disk.storage(world));
     this.#running
       .then(({ ended }) => ended)
       .catch((error: unknown) => {

@@ -2,7 +2,7 @@
 import type { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
 import type { Clock, ObjectStore } from "@samsa/env";
-import { jsonValues, StoredVersions, Tables, type TopicTable, Warehouse } from "@samsa/lake";
+import { jsonValues, MetadataFileVersions, Tables, type TopicTable, Warehouse } from "@samsa/lake";
 
 const commitIntervalMs = 1000;
 
@@ -47,7 +47,7 @@ export class SimulatedWriter {
     const warehouse = warehouseIn(this.#openStore(world.clock));
     const tables = new Tables({
       ...{ world, kafka, commitIntervalMs },
-      versionsOf: (table) => new StoredVersions(warehouse, table),
+      versionsOf: (table) => new MetadataFileVersions(warehouse, table),
       values: jsonValues,
       committed: ({ topicId }, offsets) => {
         if (cluster.inspect(this.#nodeId) !== undefined) cluster.tablesOf(this.#nodeId).written(topicId, offsets);

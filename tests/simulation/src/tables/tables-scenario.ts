@@ -8,7 +8,7 @@ import { Kafka, silentLogger } from "@samsa/client";
 import type { Logger, Random } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { readSnapshotRows, readTableRows } from "@samsa/lake/testing";
-import { ForgetfulStore } from "./forgetful-store.ts";
+import { LossyStore } from "./lossy-store.ts";
 import { SimulatedWriter, warehouseIn } from "./simulated-writer.ts";
 
 const partitions = 3;
@@ -36,7 +36,7 @@ class TablesScenario {
   readonly #simulation: Simulation;
   readonly #random: Random;
   readonly #cluster: SimulatedCluster;
-  readonly #store: ForgetfulStore;
+  readonly #store: LossyStore;
   readonly #writers: ReadonlyMap<number, SimulatedWriter>;
   readonly #kafka: Kafka;
   /** The committed records of each partition of `orders`, which are numbered from 0. */
@@ -51,7 +51,7 @@ class TablesScenario {
     this.#random = world.random;
     const cluster = new SimulatedCluster(simulation, { nodes: 3, settings });
     this.#cluster = cluster;
-    this.#store = new ForgetfulStore(simulation);
+    this.#store = new LossyStore(simulation);
     this.#writers = new Map(
       cluster.ids.map((id) => [id, new SimulatedWriter(cluster, id, (clock) => this.#store.from(clock))]),
     );

@@ -19,10 +19,10 @@ const configs = {
   "local.retention.bytes": "500",
 };
 /** One broker can fail without losses. */
-export const calm = { topic: "calm", partitions: 3 } as const;
+export const lowFaultRates = { topic: "calm", partitions: 3 } as const;
 /** Its two replicas lead whatever they lack. */
-export const wild = { topic: "wild", partitions: 1 } as const;
-type Topic = typeof calm | typeof wild;
+export const highFaultRates = { topic: "wild", partitions: 1 } as const;
+type Topic = typeof lowFaultRates | typeof highFaultRates;
 
 const troubles: readonly BucketFault[] = ["refused", "unavailable", "cut short", "unanswered", "late"];
 const waitMsMax = 120_000;
@@ -51,8 +51,8 @@ export class TieredCluster {
     const safe = { ...configs, "min.insync.replicas": "2" };
     const unclean = { ...configs, "unclean.leader.election.enable": "true", "min.insync.replicas": "1" };
     const made = await this.kafka.admin().topics.create([
-      { name: calm.topic, partitions: calm.partitions, replicationFactor: 3, configs: safe },
-      { name: wild.topic, assignments: [[2, 3]], configs: unclean },
+      { name: lowFaultRates.topic, partitions: lowFaultRates.partitions, replicationFactor: 3, configs: safe },
+      { name: highFaultRates.topic, assignments: [[2, 3]], configs: unclean },
     ]);
     for (const { error } of made) assert.equal(error, undefined);
   }

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import { calm, TieredCluster, wild } from "./tiered-cluster.ts";
+import { highFaultRates, lowFaultRates, TieredCluster } from "./tiered-cluster.ts";
 
 const seeds = Number(process.env.SAMSA_SEEDS ?? 2);
 const eventsMax = 1_500_000;
@@ -21,35 +21,38 @@ async function play(simulation: Simulation): Promise<void> {
   await t.start();
   t.disturb(5);
   for (let round = 0; round < rounds; round++) {
-    await Promise.all([t.write(calm, 20 + random.integer(30)), t.write(wild, 20 + random.integer(60))]);
-    const first = t.leaderOf(wild);
+    await Promise.all([
+      t.write(lowFaultRates, 20 + random.integer(30)),
+      t.write(highFaultRates, 20 + random.integer(60)),
+    ]);
+    const first = t.leaderOf(highFaultRates);
     const second = 5 - first;
     if (random.integer(2) === 0) await t.cluster.stop(second);
     else t.cluster.kill(second);
-    await t.until("the other replica leads alone", () => t.leaderOf(wild) === first);
-    await t.write(wild, 20 + random.integer(60));
+    await t.until("the other replica leads alone", () => t.leaderOf(highFaultRates) === first);
+    await t.write(highFaultRates, 20 + random.integer(60));
     await t.sleep(random.integer(5000));
     t.cluster.kill(first);
     await t.cluster.start([second]);
-    await t.until("a replica that lacks records leads", () => t.leaderOf(wild) === second);
-    await Promise.all([t.write(calm, random.integer(30)), t.write(wild, 1 + random.integer(60))]);
+    await t.until("a replica that lacks records leads", () => t.leaderOf(highFaultRates) === second);
+    await Promise.all([t.write(lowFaultRates, random.integer(30)), t.write(highFaultRates, 1 + random.integer(60))]);
     await t.cluster.start([first]);
     await t.until("all replicas are in sync", () => t.cluster.isWhole);
-    if (random.integer(2) === 0) await t.check(calm);
+    if (random.integer(2) === 0) await t.check(lowFaultRates);
   }
   t.calmDown();
-  for (let partition = 0; partition < calm.partitions; partition++) {
-    const { length } = t.ledgerOf(calm.topic, partition);
-    const copied = async () => (await t.tieredEnd(calm.topic, partition)) > length - 40;
-    await t.until(`${calm.topic}-${partition} is copied`, copied);
+  for (let partition = 0; partition < lowFaultRates.partitions; partition++) {
+    const { length } = t.ledgerOf(lowFaultRates.topic, partition);
+    const copied = async () => (await t.tieredEnd(lowFaultRates.topic, partition)) > length - 40;
+    await t.until(`${lowFaultRates.topic}-${partition} is copied`, copied);
   }
-  await t.check(calm);
-  await t.check(wild);
-  const [leader, other] = [t.leaderOf(wild), 5 - t.leaderOf(wild)];
+  await t.check(lowFaultRates);
+  await t.check(highFaultRates);
+  const [leader, other] = [t.leaderOf(highFaultRates), 5 - t.leaderOf(highFaultRates)];
   t.cluster.kill(leader);
-  await t.until("the other replica leads", () => t.leaderOf(wild) === other);
-  await t.check(calm);
-  await t.check(wild);
+  await t.until("the other replica leads", () => t.leaderOf(highFaultRates) === other);
+  await t.check(lowFaultRates);
+  await t.check(highFaultRates);
   await t.until("what was cut short is removed", () => isWhole(t));
   await t.stop();
 }
@@ -72,24 +75,24 @@ test("an object that the store rejects delays only its own partition, whose cons
   const whole = async (): Promise<void> => {
     const t = new TieredCluster(simulation);
     await t.start();
-    const [stuck, ...others] = Array.from({ length: calm.partitions }, (_, partition) => partition);
+    const [stuck, ...others] = Array.from({ length: lowFaultRates.partitions }, (_, partition) => partition);
     assert(stuck !== undefined);
     const isOfStuck = (key: string): boolean => key.includes(`/${stuck}/`);
     t.bucket.faultOf = ({ kind, key }) => (kind === "put" && isOfStuck(key) ? "refused" : undefined);
-    await t.write(calm, 60);
+    await t.write(lowFaultRates, 60);
     for (const partition of others)
-      await t.until("the others are copied", async () => (await t.tieredEnd(calm.topic, partition)) > 30);
-    assert.equal(await t.tieredEnd(calm.topic, stuck), -1);
-    await t.check(calm);
+      await t.until("the others are copied", async () => (await t.tieredEnd(lowFaultRates.topic, partition)) > 30);
+    assert.equal(await t.tieredEnd(lowFaultRates.topic, stuck), -1);
+    await t.check(lowFaultRates);
     t.calmDown();
-    await t.until("it is copied later", async () => (await t.tieredEnd(calm.topic, stuck)) > 30);
+    await t.until("it is copied later", async () => (await t.tieredEnd(lowFaultRates.topic, stuck)) > 30);
     await t.sleep(5000);
     t.bucket.faultOf = ({ kind, key }) => (kind === "get" && isOfStuck(key) ? "unavailable" : undefined);
     let isRead = false;
-    const waiting = t.checkOne(calm.topic, stuck).then(() => {
+    const waiting = t.checkOne(lowFaultRates.topic, stuck).then(() => {
       isRead = true;
     });
-    for (const partition of others) await t.checkOne(calm.topic, partition);
+    for (const partition of others) await t.checkOne(lowFaultRates.topic, partition);
     await t.sleep(20_000);
     assert(!isRead);
     t.calmDown();

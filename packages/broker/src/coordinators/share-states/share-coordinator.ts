@@ -16,7 +16,7 @@ import {
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts";
-import { OtherBrokers } from "../../other-nodes/other-brokers.ts";
+import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
 import { type CoordinatorOptions, compressionOf } from "../group-coordinator.ts";
@@ -33,7 +33,7 @@ export class ShareCoordinator {
   readonly topic: CoordinatorTopic;
   readonly states: ShareStateStore;
   readonly #requests: ShareStateRequests;
-  readonly brokers: OtherBrokers;
+  readonly brokers: InterBrokerClient;
   readonly #runtime: CoordinatorRuntime<ShareState, ShareStateRecord>;
   readonly #options: ShareCoordinatorOptions;
 
@@ -75,7 +75,7 @@ export class ShareCoordinator {
         configs: topicConfigs(configuration.current),
       }),
     });
-    this.brokers = new OtherBrokers(world, config, { image, security, subject: "share-groups" });
+    this.brokers = new InterBrokerClient(world, config, { image, security, subject: "share-groups" });
     this.#requests = new ShareStateRequests({
       ...{ world, nodeId, logger, image, brokers: this.brokers, topic: this.topic },
       run: (operation, request, context) => this.run(operation, request, context),

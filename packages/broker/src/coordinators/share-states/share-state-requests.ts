@@ -18,8 +18,8 @@ import { backoffMs, type Logger, type World } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode, type MessageCodec } from "@samsa/protocol";
 import { sharePartitionsPerRequestMax } from "../../limits.ts";
-import { BrokerBatches } from "../../other-nodes/broker-batches.ts";
-import type { OtherBrokers } from "../../other-nodes/other-brokers.ts";
+import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
+import { PerBrokerRequestBatcher } from "../../other-nodes/per-broker-request-batcher.ts";
 import type { CoordinatorTopic } from "../coordinator-topic.ts";
 import {
   deleteApi,
@@ -57,7 +57,7 @@ export interface ShareStateRequestsOptions {
   readonly logger: Logger;
   readonly image: () => MetadataImage;
   readonly topic: Pick<CoordinatorTopic, "ensure" | "leaderOf">;
-  readonly brokers: OtherBrokers;
+  readonly brokers: InterBrokerClient;
   /** Runs an operation at a coordinator on this broker. */
   readonly run: <Request extends SharePartitionKey, Response>(
     operation: CoordinatorOperation<ShareState, ShareStateRecord, Request, Response>,
@@ -78,14 +78,14 @@ interface PendingRequest {
 
 export class ShareStateRequests implements ShareStateStore {
   readonly #options: ShareStateRequestsOptions;
-  readonly #batches: BrokerBatches<PendingRequest>;
+  readonly #batches: PerBrokerRequestBatcher<PendingRequest>;
   /** End the pauses in progress. */
   readonly #wakers = new Set<() => void>();
   #isClosed = false;
 
   constructor(options: ShareStateRequestsOptions) {
     this.#options = options;
-    this.#batches = new BrokerBatches({
+    this.#batches = new PerBrokerRequestBatcher({
       clock: options.world.clock,
       itemsMax: sharePartitionsPerRequestMax,
       send: (brokerId, questions) => this.#sendTo(brokerId, questions),

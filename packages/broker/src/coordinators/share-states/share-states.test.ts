@@ -13,7 +13,7 @@ import { readShareGroupStateResponse } from "@samsa/protocol/messages/read-share
 import { writeShareGroupStateRequest } from "@samsa/protocol/messages/write-share-group-state-request";
 import { writeShareGroupStateResponse } from "@samsa/protocol/messages/write-share-group-state-response";
 import { combinedRoles, TestCluster } from "../../node/test-cluster.ts";
-import { OtherBrokers } from "../../other-nodes/other-brokers.ts";
+import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { simulatedNodeConfig } from "../../simulated/index.ts";
 import { ShareStateRequests } from "./share-state-requests.ts";
 
@@ -32,7 +32,7 @@ function otherStore(cluster: TestCluster): ShareStateRequests {
     return partitions?.get(partitionFor(key, partitions.size))?.leader;
   };
   const config = simulatedNodeConfig({ nodeId, host: "asking", voters: [] });
-  const brokers = new OtherBrokers(world, config, { subject: "share-groups", image, security: {} });
+  const brokers = new InterBrokerClient(world, config, { subject: "share-groups", image, security: {} });
   const topic = { ensure: async () => {}, leaderOf };
   const run = () => assert.fail("nothing is coordinated here");
   return new ShareStateRequests({ world, nodeId, logger: world.logger, image, topic, brokers, run });

@@ -20,8 +20,8 @@ import {
   addPartitionsToTxnResponse,
 } from "@samsa/protocol/messages/add-partitions-to-txn-response";
 import { transactionsPerRequestMax } from "../../limits.ts";
-import { BrokerBatches } from "../../other-nodes/broker-batches.ts";
-import type { OtherBrokers } from "../../other-nodes/other-brokers.ts";
+import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
+import { PerBrokerRequestBatcher } from "../../other-nodes/per-broker-request-batcher.ts";
 import type { TransactionCoordinator } from "./transaction-coordinator.ts";
 
 /** Versions 4 and above are for brokers. */
@@ -32,7 +32,7 @@ export interface AddPartitionsRequestsOptions {
   readonly nodeId: number;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly brokers: OtherBrokers;
+  readonly brokers: InterBrokerClient;
   /** The broker that coordinates the transactional id; undefined or negative if there is none now. */
   readonly coordinatorOf: (transactionalId: string) => number | undefined;
   /** Runs an operation at a coordinator on this broker. */
@@ -52,11 +52,11 @@ const itself = { apiVersion: 0, clientId: "", clientHost: "" };
 
 export class AddPartitionsRequests {
   readonly #options: AddPartitionsRequestsOptions;
-  readonly #batches: BrokerBatches<PendingRequest>;
+  readonly #batches: PerBrokerRequestBatcher<PendingRequest>;
 
   constructor(options: AddPartitionsRequestsOptions) {
     this.#options = options;
-    this.#batches = new BrokerBatches({
+    this.#batches = new PerBrokerRequestBatcher({
       clock: options.clock,
       itemsMax: transactionsPerRequestMax,
       send: (brokerId, questions) => this.#sendTo(brokerId, questions),

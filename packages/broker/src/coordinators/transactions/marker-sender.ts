@@ -9,8 +9,8 @@ import { errorCode } from "@samsa/protocol";
 import { writeTxnMarkersRequest } from "@samsa/protocol/messages/write-txn-markers-request";
 import { writeTxnMarkersResponse } from "@samsa/protocol/messages/write-txn-markers-response";
 import { markersPerRequestMax } from "../../limits.ts";
-import { BrokerBatches } from "../../other-nodes/broker-batches.ts";
-import type { OtherBrokers } from "../../other-nodes/other-brokers.ts";
+import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
+import { PerBrokerRequestBatcher } from "../../other-nodes/per-broker-request-batcher.ts";
 import type { CoordinatorMarker, MarkerAppender } from "./marker-appender.ts";
 
 const api = { request: writeTxnMarkersRequest, response: writeTxnMarkersResponse };
@@ -30,16 +30,16 @@ export interface MarkerSenderOptions {
   readonly logger: Logger;
   readonly image: () => MetadataImage;
   readonly appender: MarkerAppender;
-  readonly brokers: OtherBrokers;
+  readonly brokers: InterBrokerClient;
 }
 
 export class MarkerSender {
   readonly #options: MarkerSenderOptions;
-  readonly #batches: BrokerBatches<SentMarker>;
+  readonly #batches: PerBrokerRequestBatcher<SentMarker>;
 
   constructor(options: MarkerSenderOptions) {
     this.#options = options;
-    this.#batches = new BrokerBatches({
+    this.#batches = new PerBrokerRequestBatcher({
       clock: options.clock,
       itemsMax: markersPerRequestMax,
       send: (brokerId, markers) => this.#sendTo(brokerId, markers),

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { partitionSet } from "@samsa/coordinator";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorByCode, errorCode } from "@samsa/protocol";
-import { type Admission, TransactionAdmission, type TransactionalWrite } from "./transaction-admission.ts";
+import { type AdmissionErrorLookup, TransactionAdmission, type TransactionalWrite } from "./transaction-admission.ts";
 
 const waitMsMax = 100;
 const partitions = partitionSet([{ name: "t", partitions: [0] }]);
@@ -35,7 +35,8 @@ function setUp(
   });
   const reported: string[] = [];
   const write = (name: string, what: TransactionalWrite): void => {
-    const notify = (admitted: Admission): void => void reported.push(`${name} ${errorByCode(admitted("t", 0)).name}`);
+    const notify = (admitted: AdmissionErrorLookup): void =>
+      void reported.push(`${name} ${errorByCode(admitted("t", 0)).name}`);
     void admission.admit(what).then(notify);
   };
   return {

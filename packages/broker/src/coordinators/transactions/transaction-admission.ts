@@ -29,7 +29,7 @@ export interface TransactionalWrite extends Omit<TransactionPartitions, "version
 }
 
 /** Returns the error code for one of the requested partitions. */
-export type Admission = (topic: string, partition: number) => number;
+export type AdmissionErrorLookup = (topic: string, partition: number) => number;
 
 export interface AdmissionOptions {
   readonly clock: Clock;
@@ -59,7 +59,7 @@ interface PendingWrites {
 const raisedEpochVersion = 2;
 /** Markers on the same broker take about as long. */
 const firstRetryDelayMs = 1;
-const admitted: Admission = () => errorCode.NONE;
+const admitted: AdmissionErrorLookup = () => errorCode.NONE;
 
 export class TransactionAdmission {
   readonly #options: AdmissionOptions;
@@ -70,11 +70,11 @@ export class TransactionAdmission {
     this.#options = options;
   }
 
-  admit(write: TransactionalWrite): Promise<Admission> {
+  admit(write: TransactionalWrite): Promise<AdmissionErrorLookup> {
     const { producerId } = write;
     const pending = this.#pending.get(producerId) ?? { newest: Promise.resolve(), markers: 0 };
     this.#pending.set(producerId, pending);
-    const send = (): Promise<Admission> => this.#request(write, pending);
+    const send = (): Promise<AdmissionErrorLookup> => this.#request(write, pending);
     const admission = pending.newest.then(send, send);
     pending.newest = admission;
     const forget = (): void => {
@@ -95,7 +95,7 @@ export class TransactionAdmission {
     if (pending !== undefined) pending.markers++;
   }
 
-  async #request(write: TransactionalWrite, pending: PendingWrites): Promise<Admission> {
+  async #request(write: TransactionalWrite, pending: PendingWrites): Promise<AdmissionErrorLookup> {
     if (write.isOpen?.() === true) return admitted;
     if (write.isAddedHere) {
       const error = errorForClient(await this.#add(write), write);
@@ -128,7 +128,7 @@ export class TransactionAdmission {
   }
 }
 
-function admissionOf(verification: Verification, write: TransactionalWrite): Admission {
+function admissionOf(verification: Verification, write: TransactionalWrite): AdmissionErrorLookup {
   const error = errorForClient(verification.errorCode, write);
   const absent = errorForClient(errorCode.TRANSACTION_ABORTABLE, write);
   return (topic, partition) => (isIn(verification.absent, topic, partition) ? absent : error);

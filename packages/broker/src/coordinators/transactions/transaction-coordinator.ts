@@ -18,7 +18,7 @@ import { errorCode } from "@samsa/protocol";
 import type { InitProducerIdRequest } from "@samsa/protocol/messages/init-producer-id-request";
 import { compression } from "@samsa/protocol/records";
 import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts";
-import { OtherBrokers } from "../../other-nodes/other-brokers.ts";
+import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
 import type { CoordinatorOptions, GroupCoordinator } from "../group-coordinator.ts";
@@ -43,7 +43,7 @@ export class TransactionCoordinator {
   readonly topic: CoordinatorTopic;
   readonly markers: MarkerAppender;
   readonly admission: TransactionAdmission;
-  readonly #brokers: OtherBrokers;
+  readonly #brokers: InterBrokerClient;
   readonly #sender: MarkerSender;
   readonly #runtime: CoordinatorRuntime<TransactionState, TransactionRecord>;
   readonly #options: TransactionCoordinatorOptions;
@@ -88,7 +88,11 @@ export class TransactionCoordinator {
     });
     const image = () => partitions.visible;
     const { nodeId } = config;
-    this.#brokers = new OtherBrokers(world, config, { subject: "transactions", image, security: options.security });
+    this.#brokers = new InterBrokerClient(world, config, {
+      subject: "transactions",
+      image,
+      security: options.security,
+    });
     const together = { nodeId, clock, logger, brokers: this.#brokers };
     this.admission = new TransactionAdmission({
       clock,

@@ -9,7 +9,7 @@ import { errorCode } from "@samsa/protocol";
 import fc from "fast-check";
 import type { Partition, PartitionWaiter } from "../../partitions/partition.ts";
 import { type WaiterEntry, WaiterList } from "../../partitions/waiter-list.ts";
-import type { FetchedState, FetchTarget } from "./fetch-session.ts";
+import type { CachedPartitionState, FetchTarget } from "./fetch-session.ts";
 import { type FetchContext, FetchSessions } from "./fetch-sessions.ts";
 import { type FetchRequestOptions, fetchRequestOf } from "./test-fetch-request.ts";
 
@@ -64,7 +64,7 @@ class FakePartition {
   }
 
   /** Reads at most `most` records. */
-  read(target: FetchTarget, isolationLevel: number, most: number): FetchedState {
+  read(target: FetchTarget, isolationLevel: number, most: number): CachedPartitionState {
     const { highWatermark, lastStableOffset, logStartOffset, logEndOffset } = this.log;
     const partition = this as unknown as Partition;
     const upTo = isolationLevel === readCommitted ? lastStableOffset : highWatermark;
@@ -128,12 +128,12 @@ class Client {
     return this.sessions.resolve(request, 12, () => undefined);
   }
 
-  read(context: FetchContext, isolationLevel = 0, most = 1000): FetchedState[] {
+  read(context: FetchContext, isolationLevel = 0, most = 1000): CachedPartitionState[] {
     return context.targets.map((target) => this.partition(target.partition).read(target, isolationLevel, most));
   }
 
   /** Returns the size of each partition in the response. */
-  finish(context: FetchContext, results: readonly FetchedState[]): Map<number, number> {
+  finish(context: FetchContext, results: readonly CachedPartitionState[]): Map<number, number> {
     const { sessionId, named, error } = context.finish(results);
     assert.strictEqual(error, errorCode.NONE);
     this.sessionId = sessionId;

@@ -51,7 +51,7 @@ export interface PartitionWaitState {
  * The part of a partition's result that decides whether an incremental response includes it, and whether there is more
  * to send.
  */
-export interface FetchedState extends PartitionWaitState {
+export interface CachedPartitionState extends PartitionWaitState {
   readonly errorCode: number;
   readonly highWatermark: Int64;
   readonly lastStableOffset: Int64;
@@ -61,7 +61,7 @@ export interface FetchedState extends PartitionWaitState {
   readonly sendsElsewhere: boolean;
 }
 
-type HereFetchedState = FetchedState & { readonly partition: Partition };
+type HereFetchedState = CachedPartitionState & { readonly partition: Partition };
 
 /** Notified of changes, possibly in the middle of an append. */
 export interface SessionWaiter {
@@ -134,7 +134,7 @@ class SessionTarget implements FetchTarget, PartitionWaiter {
   }
 
   /** Records what the response is about to report; returns whether any of it is new to the client. */
-  takeChange(result: FetchedState): boolean {
+  takeChange(result: CachedPartitionState): boolean {
     const failing = result.errorCode !== errorCode.NONE;
     const moved = this.highWatermark !== result.highWatermark || this.leaderStartOffset !== result.logStartOffset;
     this.highWatermark = failing ? -1 : result.highWatermark;
@@ -264,7 +264,7 @@ export class FetchSession {
   }
 
   /** Records what the response is about to report; returns the results that are new to the client, in their order. */
-  takeChanged<T extends FetchedState>(results: readonly T[]): T[] {
+  takeChanged<T extends CachedPartitionState>(results: readonly T[]): T[] {
     const named: T[] = [];
     const last: SessionTarget[] = [];
     for (const result of results) {
@@ -275,7 +275,7 @@ export class FetchSession {
       if (result.sizeInBytes > 0) {
         target.isDue = false;
         last.push(target);
-      } else if (isAllSent(result)) {
+      } else if (isClientCaughtUp(result)) {
         target.watch(result);
       }
     }
@@ -327,7 +327,7 @@ export function targetKey(
  * Whether the client has every record that it may read, and the partition has not changed since the read. A result with
  * an error has no high watermark.
  */
-export function isAllSent(result: FetchedState): result is HereFetchedState {
+export function isClientCaughtUp(result: CachedPartitionState): result is HereFetchedState {
   const { partition, target, upTo, highWatermark, lastStableOffset, logStartOffset, logEndOffset } = result;
   if (partition === undefined) return false;
   const { log } = partition;

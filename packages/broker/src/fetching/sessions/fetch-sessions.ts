@@ -12,7 +12,7 @@ import type { Clock, Random } from "@samsa/env";
 import { errorCode, nextSessionEpoch, zeroUuid } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { allSessionsPartitionsMax, fetchSessionEvictionMs, fetchSessionPartitionsMax } from "../../limits.ts";
-import { type FetchedState, FetchSession, type FetchTarget, targetKey } from "./fetch-session.ts";
+import { type CachedPartitionState, FetchSession, type FetchTarget, targetKey } from "./fetch-session.ts";
 
 /** A resolved fetch request. */
 export interface FetchContext {
@@ -28,7 +28,7 @@ export interface FetchContext {
    * Records what the response is about to report. Returns which results it includes (in their order), in which session,
    * or the error for all of them.
    */
-  finish<T extends FetchedState>(
+  finish<T extends CachedPartitionState>(
     results: readonly T[],
   ): { readonly error: number; readonly sessionId: number; readonly named: readonly T[] };
 }
@@ -135,7 +135,7 @@ export class FetchSessions {
   }
 
   /** Returns the id of the new session, or 0 if there is no room for it. */
-  #create(results: readonly FetchedState[], kind: SessionKind): number {
+  #create(results: readonly CachedPartitionState[], kind: SessionKind): number {
     if (results.length > fetchSessionPartitionsMax) return noSession;
     const nowMs = this.#clock.monotonicMs();
     if (!this.#hasRoom(results.length)) {

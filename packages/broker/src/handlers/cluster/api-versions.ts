@@ -5,7 +5,7 @@
  * is 0; 5: the cluster and node that the client expects (KIP-1242). The response is built from the listener's handler
  * table, so it shows exactly what is served.
  */
-import { forwardedAddress, noUser, versionsMessage } from "@samsa/client/connections";
+import { apiVersionsCodec, forwardedAddress, pendingLoginUser } from "@samsa/client/connections";
 import { supportedFeatures } from "@samsa/metadata";
 import { hostAddress } from "@samsa/metadata/acls";
 import { apiKey, errorCode } from "@samsa/protocol";
@@ -39,7 +39,7 @@ export const apiVersions: Handler = {
       exchange.respondInVersion(0, { errorCode: errorCode.UNSUPPORTED_VERSION, apiKeys: [ownRow] });
       return;
     }
-    const request = decodeRequest(slot, versionsMessage);
+    const request = decodeRequest(slot, apiVersionsCodec);
     if (request === undefined) return;
     const exchange = new Exchange(slot, request, apiVersionsResponse);
     if (apiVersion >= softwareVersion) {
@@ -58,7 +58,11 @@ export const apiVersions: Handler = {
     }
     if (request.forwardedFor !== undefined) {
       const { cluster } = services.partitions.visible;
-      const address = forwardedAddress(request.forwardedFor, noUser, (nodeId) => cluster.broker(nodeId)?.incarnationId);
+      const address = forwardedAddress(
+        request.forwardedFor,
+        pendingLoginUser,
+        (nodeId) => cluster.broker(nodeId)?.incarnationId,
+      );
       if (address === undefined) {
         slot.close("a forwarded address without proof from a node of the cluster");
         return;

@@ -31,7 +31,7 @@ import { authorizedResource } from "../../authorization/configuration-access.ts"
 import { unknownTopicError } from "../../topics/unknown-topic.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
-import { describedLevels } from "./logger-levels.ts";
+import { describeLoggerLevels } from "./logger-levels.ts";
 
 export const describeConfigs = defineHandler({
   name: "DESCRIBE_CONFIGS",
@@ -173,7 +173,7 @@ function loggerConfigs(name: string, services: NodeServices): Described {
   if (name === "") return invalid("Broker id must not be empty");
   if (!brokerIdForm.test(name)) return invalid(`Broker id must be an integer, but it is: ${name}`);
   if (Number(name) !== nodeId) return invalid(`Unexpected broker id, expected ${nodeId} but received ${name}`);
-  return { configs: describedLevels(services) };
+  return { configs: describeLoggerLevels(services) };
 }
 
 function brokerConfigs(

@@ -10,7 +10,7 @@ import { describeConfigsResponse } from "@samsa/protocol/messages/describe-confi
 import { withNode } from "../../node/test-node.ts";
 import type { ClientConnection, ListenerRole } from "../client-connection.ts";
 import type { NodeServices } from "../node-services.ts";
-import { alterLevels, describedLevels } from "./logger-levels.ts";
+import { alterLevels, describeLoggerLevels } from "./logger-levels.ts";
 
 const brokerLogger = 8;
 const [set, remove, append] = [0, 1, 2];
@@ -36,7 +36,7 @@ function nodeWithLevels() {
     return alterLevels({ resources: [resource], validateOnly }, client as ClientConnection, services).results[0]
       ?.errorCode;
   };
-  return { alter, levels: () => new Map(describedLevels(services).map(({ name, value }) => [name, value])) };
+  return { alter, levels: () => new Map(describeLoggerLevels(services).map(({ name, value }) => [name, value])) };
 }
 
 test("a logger's level can be set and deleted", () => {

@@ -29,7 +29,7 @@ interface Failure {
   readonly errorMessage: string;
 }
 
-export function describedLevels({ world: { logger } }: NodeServices): DescribedConfig[] {
+export function describeLoggerLevels({ world: { logger } }: NodeServices): DescribedConfig[] {
   const { levels } = logger;
   if (levels === undefined) return [];
   return Array.from(levels.names, (name) => ({

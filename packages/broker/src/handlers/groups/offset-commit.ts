@@ -4,7 +4,7 @@
  * 2 to 4: a retention time from the client; 6: leader epochs; 7: static members; 8: flexible; 9: members of consumer
  * groups (KIP-848); 10: topic ids.
  */
-import { offsetCommit as commit, refusedTopics } from "@samsa/coordinator";
+import { offsetCommit as commit, topicErrorResponses } from "@samsa/coordinator";
 import { offsetCommitRequest } from "@samsa/protocol/messages/offset-commit-request";
 import { offsetCommitResponse } from "@samsa/protocol/messages/offset-commit-response";
 import { mergeResults, validateTopics } from "../../coordinators/known-topics.ts";
@@ -19,7 +19,7 @@ export const offsetCommit = defineHandler({
   response: offsetCommitResponse,
   versions: { lowest: 2, highest: 10 },
   authorize: ({ request }) => [{ operation: "READ", resource: { type: "GROUP", name: request.groupId } }],
-  refuse: ({ request }, { errorCode }) => ({ topics: refusedTopics(request.topics, errorCode) }),
+  refuse: ({ request }, { errorCode }) => ({ topics: topicErrorResponses(request.topics, errorCode) }),
   async handle(exchange, services) {
     const { request, version, connection } = exchange;
     const requester = { connection, usesTopicIds: version >= topicIdVersion };

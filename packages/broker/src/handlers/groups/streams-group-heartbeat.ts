@@ -18,8 +18,8 @@ import {
 import { clusterResource, type RequiredPermission } from "../../authorization/authorizer.ts";
 import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
-import type { ApplicationTopics } from "../../topics/application-topics.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
+import type { StreamsInternalTopicCreator } from "../../topics/streams-internal-topic-creator.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 
@@ -77,7 +77,7 @@ const errorsShownMax = 3;
 function withTopics(
   { response, topicsToCreate }: StreamsHeartbeatResponse,
   connection: ClientConnection,
-  applicationTopics: ApplicationTopics,
+  applicationTopics: StreamsInternalTopicCreator,
 ): StreamsGroupHeartbeatResponse {
   if (topicsToCreate.length === 0) return response;
   const mayCreateAll = connection.allows("CREATE", clusterResource, "choice");

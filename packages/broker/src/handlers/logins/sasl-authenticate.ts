@@ -3,7 +3,7 @@
  *
  * 1: the lifetime of the session (KIP-368); 2: flexible.
  */
-import { forwardedAddress, loginMessage } from "@samsa/client/connections";
+import { forwardedAddress, saslAuthenticateCodec } from "@samsa/client/connections";
 import { hostAddress } from "@samsa/metadata/acls";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
@@ -15,7 +15,7 @@ import { refuseLogin } from "./refuse-login.ts";
 
 export const saslAuthenticate: Handler = defineHandler({
   name: "SASL_AUTHENTICATE",
-  request: loginMessage,
+  request: saslAuthenticateCodec,
   response: saslAuthenticateResponse,
   versions: { lowest: 0, highest: 2 },
   authorize: "nothing",

@@ -21,7 +21,7 @@ export function transactionVersionOf(version: number): number {
   return version >= isAddedHereVersion ? 2 : 1;
 }
 
-export interface WaitingRecords {
+export interface RecordsAwaitingVerification {
   readonly topic: string;
   readonly partition: number;
   readonly records: Buffer;
@@ -45,7 +45,7 @@ export function needsTransactionCheck({ transactions }: NodeServices, { log }: P
 export async function admitRecords(
   { request, version }: Exchange<ProduceRequest, ProduceResponse>,
   { transactions, partitions }: NodeServices,
-  waiting: readonly WaitingRecords[],
+  waiting: readonly RecordsAwaitingVerification[],
 ): Promise<(topic: string, partition: number) => Refusal | undefined> {
   const [first, ...others] = waiting.map(({ records }) => producerOf(records));
   if (first === undefined || others.some((other) => !isSame(first, other)))

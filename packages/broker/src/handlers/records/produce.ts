@@ -24,8 +24,13 @@ import { isInternalTopic } from "../../topics/internal-topics.ts";
 import { missingPartitionError } from "../../topics/missing-partition.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
-import { AwaitedReplication } from "./awaited-replication.ts";
-import { admitRecords, needsTransactionCheck, transactionVersionOf, type WaitingRecords } from "./produce-admission.ts";
+import { DelayedProduce } from "./delayed-produce.ts";
+import {
+  admitRecords,
+  needsTransactionCheck,
+  type RecordsAwaitingVerification,
+  transactionVersionOf,
+} from "./produce-admission.ts";
 import { isTransactionalBatch, produceRecordsError } from "./produce-validation.ts";
 
 const topicIdVersion = 13;
@@ -54,7 +59,7 @@ interface TopicOutcome {
   readonly partitions: (PartitionOutcome | undefined)[];
 }
 
-interface WaitingAppend extends WaitingRecords {
+interface WaitingAppend extends RecordsAwaitingVerification {
   readonly outcome: TopicOutcome;
   readonly at: number;
   readonly data: ProduceRequestPartitionProduceData;
@@ -75,7 +80,7 @@ class ProduceOperation {
   /** The number of pending appends, plus one until all were started. */
   #pending = 1;
   /** Undefined if no append waits for other replicas. */
-  #replication: AwaitedReplication | undefined;
+  #replication: DelayedProduce | undefined;
 
   constructor(exchange: Exchange<ProduceRequest, ProduceResponse>, services: NodeServices) {
     this.#exchange = exchange;
@@ -168,7 +173,7 @@ class ProduceOperation {
   /** Waits until the other replicas have the records. */
   #awaitReplicas(partition: Partition, outcome: TopicOutcome, at: number): void {
     this.#exchange.waitsForOthers();
-    this.#replication ??= new AwaitedReplication(this.#services.world.clock, this.#exchange.request.timeoutMs);
+    this.#replication ??= new DelayedProduce(this.#services.world.clock, this.#exchange.request.timeoutMs);
     const result = outcome.partitions[at]?.result ?? refusedAppend(errorCode.UNKNOWN_SERVER_ERROR);
     this.#replication.add(partition, result.lastOffset + 1, (error) => {
       // Records that are in the log keep their offsets in the response, even if the write counts as failed.

@@ -9,7 +9,7 @@ import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
-import { administrationError } from "./administration-error.ts";
+import { shareOffsetChangeError } from "./share-offset-change-error.ts";
 
 export const deleteShareGroupOffsets = defineHandler({
   name: "DELETE_SHARE_GROUP_OFFSETS",
@@ -20,7 +20,7 @@ export const deleteShareGroupOffsets = defineHandler({
   refuse: (_exchange, refusal) => refusal,
   async handle(exchange, services) {
     const { request, connection } = exchange;
-    const error = administrationError(request.groupId, services);
+    const error = shareOffsetChangeError(request.groupId, services);
     if (error !== undefined) {
       exchange.respond(error);
       return;

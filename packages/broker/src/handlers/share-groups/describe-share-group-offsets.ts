@@ -20,7 +20,7 @@ import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
-import { LogEnds, type RequestedLogEnd } from "../../metrics/log-ends.ts";
+import { HighWatermarkLookup, type RequestedHighWatermark } from "../../metrics/high-watermark-lookup.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
@@ -97,11 +97,11 @@ async function withLags(
   { world, partitions, replication }: NodeServices,
 ): Promise<DescribedTopic[]> {
   const { topics } = partitions.visible;
-  const found = summaries.flatMap(({ key, summary }): (Summarized & RequestedLogEnd)[] => {
+  const found = summaries.flatMap(({ key, summary }): (Summarized & RequestedHighWatermark)[] => {
     const topic = topics.topicById(key.topicId)?.name;
     return topic === undefined ? [] : [{ topic, partition: key.partition, key, summary, end: undefined }];
   });
-  await new LogEnds({ clock: world.clock, partitions, replication }).find(found.filter(hasLag));
+  await new HighWatermarkLookup({ clock: world.clock, partitions, replication }).find(found.filter(hasLag));
   return Array.from(
     Map.groupBy(found, ({ topic }) => topic),
     ([topicName, ofTopic]) => ({

@@ -4,7 +4,7 @@
 import { getTelemetrySubscriptionsRequest } from "@samsa/protocol/messages/get-telemetry-subscriptions-request";
 import { getTelemetrySubscriptionsResponse } from "@samsa/protocol/messages/get-telemetry-subscriptions-response";
 import { compression } from "@samsa/protocol/records";
-import { pushingClientOf } from "../../telemetry/pushing-client.ts";
+import { telemetryClientProperties } from "../../telemetry/pushing-client.ts";
 import { defineHandler } from "../handler.ts";
 
 /** Best compression first: clients use the first codec that they support. */
@@ -17,7 +17,7 @@ export const getTelemetrySubscriptions = defineHandler({
   versions: { lowest: 0, highest: 0 },
   authorize: "nothing",
   handle(exchange, { clientMetrics, configuration }) {
-    const requested = clientMetrics.subscribe(exchange.request.clientInstanceId, pushingClientOf(exchange));
+    const requested = clientMetrics.subscribe(exchange.request.clientInstanceId, telemetryClientProperties(exchange));
     if (typeof requested === "number") {
       exchange.respond({ errorCode: requested });
       return;

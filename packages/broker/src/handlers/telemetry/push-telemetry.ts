@@ -1,7 +1,7 @@
 /** PushTelemetry (key 72): a client pushes its metrics (KIP-714). Version 0. */
 import { pushTelemetryRequest } from "@samsa/protocol/messages/push-telemetry-request";
 import { pushTelemetryResponse } from "@samsa/protocol/messages/push-telemetry-response";
-import { pushingClientOf } from "../../telemetry/pushing-client.ts";
+import { telemetryClientProperties } from "../../telemetry/pushing-client.ts";
 import { defineHandler } from "../handler.ts";
 
 export const pushTelemetry = defineHandler({
@@ -11,6 +11,6 @@ export const pushTelemetry = defineHandler({
   versions: { lowest: 0, highest: 0 },
   authorize: "nothing",
   handle(exchange, { clientMetrics }) {
-    exchange.respond({ errorCode: clientMetrics.push(exchange.request, pushingClientOf(exchange)) });
+    exchange.respond({ errorCode: clientMetrics.push(exchange.request, telemetryClientProperties(exchange)) });
   },
 });

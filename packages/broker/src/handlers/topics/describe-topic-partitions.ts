@@ -19,7 +19,7 @@ import { authorizedOperationsOmitted, authorizedTopicOperations } from "../../au
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
-import { type DescribeOptions, describePartition, reachableIds } from "../../topics/topic-description.ts";
+import { type DescribeOptions, describePartition, reachableBrokerIds } from "../../topics/topic-description.ts";
 import { unknownTopicError } from "../../topics/unknown-topic.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
@@ -40,7 +40,7 @@ export const describeTopicPartitions = defineHandler({
     const image = services.partitions.visible;
     const options: DescribeOptions = {
       image,
-      reachable: reachableIds(image, connection.listenerName),
+      reachable: reachableBrokerIds(image, connection.listenerName),
       leaveOutUnavailable: false,
       hasMissingListenerError: true,
     };

@@ -30,8 +30,8 @@ import { isInternalTopic } from "../../topics/internal-topics.ts";
 import {
   type DescribeOptions,
   describePartition,
+  reachableBrokerIds,
   reachableBrokers,
-  reachableIds,
 } from "../../topics/topic-description.ts";
 import { unknownTopicError } from "../../topics/unknown-topic.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
@@ -140,7 +140,7 @@ function describeTopics(exchange: MetadataExchange, services: NodeServices): Met
   const image = services.partitions.visible;
   const options: DescribeOptions = {
     image,
-    reachable: reachableIds(image, connection.listenerName),
+    reachable: reachableBrokerIds(image, connection.listenerName),
     leaveOutUnavailable: version === 0,
     hasMissingListenerError: version >= missingListenerVersion,
   };

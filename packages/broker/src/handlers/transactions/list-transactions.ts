@@ -3,7 +3,7 @@
  *
  * 1: filter by duration (KIP-994); 2: filter by a regular expression (KIP-1152).
  */
-import { listTransactions as listOfPartition, transactionFilter, unknownStates } from "@samsa/coordinator";
+import { listTransactions as listOfPartition, transactionFilter, unknownStateFilters } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { listTransactionsRequest } from "@samsa/protocol/messages/list-transactions-request";
 import { listTransactionsResponse } from "@samsa/protocol/messages/list-transactions-response";
@@ -33,7 +33,7 @@ export const listTransactions = defineHandler({
       connection.allows("DESCRIBE", { type: "TRANSACTIONAL_ID", name }, "choice");
     exchange.respond({
       errorCode: failed?.errorCode ?? errorCode.NONE,
-      unknownStateFilters: failed === undefined ? unknownStates(request) : [],
+      unknownStateFilters: failed === undefined ? unknownStateFilters(request) : [],
       transactionStates: failed === undefined ? lists.flatMap((list) => list.transactionStates).filter(isShown) : [],
     });
   },

@@ -4,7 +4,7 @@
  * 2: leader epochs; 3: flexible, and the group member (KIP-447); 4: TRANSACTION_ABORTABLE; 5: the broker adds the
  * partition to the transaction (KIP-890); 6: topic ids, member epochs (KIP-1319).
  */
-import { txnOffsetCommit as commit, partitionSet, refusedTopics, type TopicResponse } from "@samsa/coordinator";
+import { txnOffsetCommit as commit, partitionSet, type TopicResponse, topicErrorResponses } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import {
   type TxnOffsetCommitRequest,
@@ -15,12 +15,12 @@ import {
   type TxnOffsetCommitResponse,
   txnOffsetCommitResponse,
 } from "@samsa/protocol/messages/txn-offset-commit-response";
-import { type KnownTopic, mergeResults, validateTopics } from "../../coordinators/known-topics.ts";
+import { mergeResults, type TopicWithId, validateTopics } from "../../coordinators/known-topics.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
-type Topics = readonly KnownTopic<TxnOffsetCommitRequestPartition>[];
+type Topics = readonly TopicWithId<TxnOffsetCommitRequestPartition>[];
 
 const knowsLoadingVersion = 2;
 const knowsAbortableVersion = 4;
@@ -36,7 +36,7 @@ export const txnOffsetCommit = defineHandler({
     { operation: "WRITE", resource: { type: "TRANSACTIONAL_ID", name: transactionalId } },
     { operation: "READ", resource: { type: "GROUP", name: groupId } },
   ],
-  refuse: ({ request }, refusal) => ({ topics: refusedTopics(request.topics, refusal.errorCode) }),
+  refuse: ({ request }, refusal) => ({ topics: topicErrorResponses(request.topics, refusal.errorCode) }),
   async handle(exchange, services) {
     const { request, version, connection } = exchange;
     const sorted = validateTopics(request.topics, services, { connection, usesTopicIds: version >= topicIdVersion });
@@ -52,7 +52,7 @@ async function commitKnown(
 ): Promise<readonly TopicResponse[]> {
   const { request, version } = exchange;
   const error = request.groupId === "" ? errorCode.INVALID_GROUP_ID : await admissionError(exchange, services);
-  if (error !== errorCode.NONE) return refusedTopics(topics, errorForClient(error, version));
+  if (error !== errorCode.NONE) return topicErrorResponses(topics, errorForClient(error, version));
   const result = await services.groups.run(request.groupId, commit, { ...request, topics }, requestContextOf(exchange));
   return result.map((topic) => ({
     ...topic,

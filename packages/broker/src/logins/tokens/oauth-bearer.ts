@@ -5,12 +5,12 @@
  * Here the error comes at once: some clients mistake that message for a success.
  */
 import { checkAuthorizationId, LoginRefusedError, type SaslConversation } from "../conversation.ts";
-import type { CheckToken } from "./token-claims.ts";
+import type { TokenValidator } from "./token-claims.ts";
 
 const separator = "\x01";
 const scheme = "bearer ";
 
-export function oauthBearerConversation(check: CheckToken): SaslConversation {
+export function oauthBearerConversation(check: TokenValidator): SaslConversation {
   return async (message) => {
     const [header = "", ...pairs] = message.toString("utf8").split(separator);
     const identity = /^n,(?:a=([^,]+))?,$/.exec(header);

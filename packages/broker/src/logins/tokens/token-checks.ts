@@ -2,22 +2,22 @@
 import type { World } from "@samsa/env";
 import type { SignedTokenCheck, TokenCheck } from "@samsa/metadata/configuration";
 import type { PublicKeys } from "./signed-tokens.ts";
-import { type CheckToken, invalidTokenError, type ValidatedToken, validateClaims } from "./token-claims.ts";
-import { type ReadTokenKeys, TokenKeys } from "./token-keys.ts";
+import { invalidTokenError, type TokenValidator, type ValidatedToken, validateClaims } from "./token-claims.ts";
+import { type JwksLoader, TokenKeys } from "./token-keys.ts";
 import { checkUnsignedToken } from "./unsigned-tokens.ts";
 
 export class TokenChecks {
   readonly #world: World;
-  readonly #read: ReadTokenKeys;
+  readonly #read: JwksLoader;
   readonly #keys = new Map<string, TokenKeys<PublicKeys>>();
 
-  constructor(world: World, read: ReadTokenKeys) {
+  constructor(world: World, read: JwksLoader) {
     this.#world = world;
     this.#read = read;
   }
 
   /** Starts loading the keys. */
-  checkBy(check: TokenCheck): CheckToken {
+  checkBy(check: TokenCheck): TokenValidator {
     const { clock } = this.#world;
     if (check.kind === "unsigned") return (token) => checkUnsignedToken(token, check, clock.nowMs());
     const keys = this.#keysOf(check);

@@ -8,7 +8,7 @@ export interface ValidatedToken {
 }
 
 /** Throws `LoginRefusedError`, or rejects with it. */
-export type CheckToken = (token: string) => ValidatedToken | Promise<ValidatedToken>;
+export type TokenValidator = (token: string) => ValidatedToken | Promise<ValidatedToken>;
 
 export interface ClaimRules {
   readonly clockSkewMs: number;

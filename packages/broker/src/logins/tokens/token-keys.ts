@@ -9,13 +9,13 @@ import type { JwksEndpoint } from "@samsa/metadata/configuration";
 import { unknownKeyReadsMsMin } from "../../limits.ts";
 
 /** Rejects with the reason. Has a timeout. */
-export type ReadTokenKeys = (endpoint: JwksEndpoint) => Promise<string>;
+export type JwksLoader = (endpoint: JwksEndpoint) => Promise<string>;
 
 export interface TokenKeysOptions<Keys> {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly endpoint: JwksEndpoint;
-  readonly read: ReadTokenKeys;
+  readonly read: JwksLoader;
   readonly parse: (text: string) => Keys | Promise<Keys>;
 }
 

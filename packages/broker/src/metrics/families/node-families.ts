@@ -14,7 +14,7 @@ import {
   type MetricsText,
   unlabelled,
 } from "../metrics-text.ts";
-import type { NodeMetricsParts } from "../node-metrics.ts";
+import type { NodeMetricsSources } from "../node-metrics.ts";
 import { RecentRate } from "../recent-rate.ts";
 
 /** Values that only the process itself knows. */
@@ -118,7 +118,7 @@ export class NodeFamilies {
 
   constructor(
     world: World,
-    { services, quotas, listeners }: Pick<NodeMetricsParts, "services" | "quotas" | "listeners">,
+    { services, quotas, listeners }: Pick<NodeMetricsSources, "services" | "quotas" | "listeners">,
   ) {
     this.#world = world;
     this.#services = services;

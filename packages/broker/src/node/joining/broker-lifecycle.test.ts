@@ -8,7 +8,7 @@ import { emptyImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import type { BrokerHeartbeatRequest } from "@samsa/protocol/messages/broker-heartbeat-request";
 import type { BrokerHeartbeatResponse } from "@samsa/protocol/messages/broker-heartbeat-response";
-import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
+import { NodeStartError } from "../../configuration/node-start-error.ts";
 import { BrokerLifecycle } from "./broker-lifecycle.ts";
 
 const eventsMax = 10_000;
@@ -125,7 +125,7 @@ test("a permanently rejected broker registration reports the controller's error"
   const refused = { ...registered, errorCode: errorCode.UNSUPPORTED_VERSION, brokerEpoch: -1, errorMessage };
   const lifecycle = lifecycleWith(simulation, { registerBroker: () => Promise.resolve(refused) });
   await assert.rejects(simulation.settle(lifecycle.register(), { eventsMax }), (error) => {
-    assert.ok(error instanceof NodeRefusedError);
+    assert.ok(error instanceof NodeStartError);
     const what = "The controller rejected the registration of broker 1";
     assert.strictEqual(error.message, `${what}: UNSUPPORTED_VERSION (${errorMessage})`);
     return true;

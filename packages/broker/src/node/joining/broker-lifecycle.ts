@@ -16,7 +16,7 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { BrokerHeartbeatResponse } from "@samsa/protocol/messages/broker-heartbeat-response";
 import type { BrokerLifecycleConfig, RegisteredListener } from "../../configuration/node-config.ts";
-import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
+import { NodeStartError } from "../../configuration/node-start-error.ts";
 
 const registrationVersion = 4;
 const heartbeatVersion = 2;
@@ -71,7 +71,7 @@ export class BrokerLifecycle {
   }
 
   /**
-   * Resolves when registered; heartbeats begin then. Rejects with `NodeRefusedError` if the controller refuses the
+   * Resolves when registered; heartbeats begin then. Rejects with `NodeStartError` if the controller refuses the
    * broker permanently, or if the broker is stopped before.
    */
   async register(): Promise<void> {
@@ -91,7 +91,7 @@ export class BrokerLifecycle {
       if (response.errorCode === errorCode.DUPLICATE_BROKER_REGISTRATION) this.#logOnce(waitsForSession);
       if (!mayPass || this.#options.clock.monotonicMs() > deadlineMs) {
         const what = `The controller rejected the registration of broker ${this.#options.brokerId}`;
-        throw NodeRefusedError.fromResponse(what, response);
+        throw NodeStartError.fromResponse(what, response);
       }
       await this.#pause(retryMs);
     }
@@ -126,7 +126,7 @@ export class BrokerLifecycle {
   }
 
   /**
-   * Resolves when the controller has unfenced the broker. Rejects with `NodeRefusedError` if the controller refuses
+   * Resolves when the controller has unfenced the broker. Rejects with `NodeStartError` if the controller refuses
    * permanently, or if the broker is stopped before.
    */
   async becomeUnfenced(): Promise<void> {
@@ -136,7 +136,7 @@ export class BrokerLifecycle {
       if (response?.errorCode === errorCode.NONE && !response.isFenced) break;
       if (response !== undefined && isFinal(response.errorCode)) {
         const what = `The controller rejected the heartbeat of broker ${this.#options.brokerId}`;
-        throw NodeRefusedError.fromResponse(what, response);
+        throw NodeStartError.fromResponse(what, response);
       }
       await this.#pause(pauseMs);
     }

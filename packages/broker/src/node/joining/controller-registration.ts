@@ -9,7 +9,7 @@ import { type ControllerRequests, supportedFeatures } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { RegisteredListener } from "../../configuration/node-config.ts";
-import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
+import { NodeStartError } from "../../configuration/node-start-error.ts";
 
 const registrationVersion = 0;
 const retryMs = 100;
@@ -35,7 +35,7 @@ export class ControllerRegistration {
   }
 
   /**
-   * Resolves when the active controller has recorded the registration. Rejects with `NodeRefusedError` if it refuses.
+   * Resolves when the active controller has recorded the registration. Rejects with `NodeStartError` if it refuses.
    */
   register(): Promise<void> {
     this.#registering ??= this.#request().finally(() => {
@@ -69,7 +69,7 @@ export class ControllerRegistration {
       const response = await controller.registerController(request, { apiVersion: registrationVersion });
       if (response.errorCode === errorCode.NONE) return;
       if (!errorByCode(response.errorCode).retriable)
-        throw NodeRefusedError.fromResponse("The controller failed to register", response);
+        throw NodeStartError.fromResponse("The controller failed to register", response);
       await sleep(clock, retryMs);
     }
   }

@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { Simulation } from "@samsa/env/simulated";
 import type { NodeConfig } from "../../configuration/node-config.ts";
-import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
+import { NodeStartError } from "../../configuration/node-start-error.ts";
 import { nodeHost, testNodeConfig, withNode } from "../test-node.ts";
 import { checkBrokerIdNotInUse, checkControllerIdentity } from "./identity-check.ts";
 
@@ -18,7 +18,7 @@ async function refusal(work: Promise<void>): Promise<string | undefined> {
     await work;
     return undefined;
   } catch (error) {
-    assert(error instanceof NodeRefusedError, String(error));
+    assert(error instanceof NodeStartError, String(error));
     return error.message;
   }
 }

@@ -15,7 +15,7 @@ import {
   describeClusterResponse,
 } from "@samsa/protocol/messages/describe-cluster-response";
 import type { Endpoint, NodeConfig } from "../../configuration/node-config.ts";
-import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
+import { NodeStartError } from "../../configuration/node-start-error.ts";
 import { type ConnectionSecurity, interNodeConnectionOptions } from "../../other-nodes/connection-options.ts";
 import { type InterNodeSecurity, plaintextSecurity } from "../../other-nodes/inter-node-security.ts";
 
@@ -39,7 +39,7 @@ interface QueryOptions {
 
 /**
  * Queries the controllers. Call it before this node listens, so that it cannot reach itself. Rejects with
- * `NodeRefusedError`.
+ * `NodeStartError`.
  */
 export async function checkControllerIdentity(
   world: World,
@@ -56,7 +56,7 @@ export async function checkControllerIdentity(
     // Without authorization there is no cluster id, and the node may belong to this cluster all the same.
     if (cluster === undefined || cluster.errorCode !== errorCode.NONE) return;
     if (cluster.clusterId !== clusterId)
-      throw new NodeRefusedError(
+      throw new NodeStartError(
         `The controller at ${shown(address)} belongs to the cluster ${cluster.clusterId}, but this node's directories belong to the cluster ${clusterId}`,
       );
     known.push(...cluster.brokers);
@@ -72,7 +72,7 @@ export async function checkControllerIdentity(
 
 /**
  * Queries the broker's address in the metadata, if it is not this node's. Call it before the registration. Rejects with
- * `NodeRefusedError`.
+ * `NodeStartError`.
  */
 export async function checkBrokerIdNotInUse(
   world: World,
@@ -102,7 +102,7 @@ async function checkIdNotInUse(
   const mayLive = own.filter((address) => address.port !== 0 && !others.some((other) => isSame(other, address)));
   const responses = mayLive.map(async (address) => {
     if ((await describeCluster(world, address, connection)) === undefined) return;
-    throw new NodeRefusedError(
+    throw new NodeStartError(
       `node.id=${nodeId} is already used by a running node of this cluster at ${shown(address)}; choose another id`,
     );
   });

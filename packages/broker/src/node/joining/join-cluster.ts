@@ -7,7 +7,7 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import type { RegisteredListener } from "../../configuration/node-config.ts";
 import { isControllerListener } from "../../configuration/node-config-check.ts";
-import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
+import { NodeStartError } from "../../configuration/node-start-error.ts";
 import type { ReplicaDirectories } from "../../partitions/directories/replica-directories.ts";
 import type { Partitions } from "../../partitions/partitions.ts";
 import type { Replication } from "../../replication/replication.ts";
@@ -15,22 +15,22 @@ import type { NodeStartup } from "../opening/node-startup.ts";
 import type { BrokerLifecycle } from "./broker-lifecycle.ts";
 import { ControllerRegistration } from "./controller-registration.ts";
 import { checkBrokerIdNotInUse } from "./identity-check.ts";
-import type { ImageWatch } from "./image-watch.ts";
+import type { MetadataImageWaiter } from "./metadata-image-waiter.ts";
 
 /** How long a controller waits for the others before it logs that. */
 const quietWaitMs = 10_000;
 
-export interface JoiningParts {
+export interface ClusterJoinDependencies {
   readonly controller: ControllerRequests;
   readonly partitions: Partitions;
   /** Gets each visible image. */
-  readonly watch: ImageWatch;
+  readonly watch: MetadataImageWaiter;
 }
 
 /** Resolves when this node has an image: there is a leader, and this replica knows what is committed. */
 export async function waitForMetadata(
   { world, options }: NodeStartup,
-  { partitions, watch }: JoiningParts,
+  { partitions, watch }: ClusterJoinDependencies,
 ): Promise<void> {
   const { roles, brokerLifecycle, quorumVoters, quorumBootstrapServers } = options.config;
   const isController = roles.includes("controller");
@@ -43,14 +43,14 @@ export async function waitForMetadata(
   if (isThere(partitions.visible)) return;
   const addresses = [...quorumVoters, ...quorumBootstrapServers].map(({ host, port }) => `${host}:${port}`).join(", ");
   const sentence = `Waiting for an active controller that accepts this node. Configured addresses: ${addresses}`;
-  if (!isController) throw new NodeRefusedError(sentence);
+  if (!isController) throw new NodeStartError(sentence);
   world.logger.warn(`${sentence}. This controller waits until a majority of them is running`);
   await watch.until(partitions.visible, isThere);
 }
 
 export async function registerController(
   startup: NodeStartup,
-  parts: JoiningParts & {
+  parts: ClusterJoinDependencies & {
     readonly advertised: readonly RegisteredListener[];
     readonly whenVisible: (notify: (image: MetadataImage) => void) => void;
   },
@@ -72,7 +72,7 @@ export async function registerController(
 
 export async function registerBroker(
   { world, options }: NodeStartup,
-  parts: JoiningParts & {
+  parts: ClusterJoinDependencies & {
     readonly lifecycle: BrokerLifecycle;
     readonly replicaDirectories: ReplicaDirectories;
     readonly replication: Replication;

@@ -25,11 +25,11 @@ import type { Partitions } from "../../partitions/partitions.ts";
 import type { Replication } from "../../replication/replication.ts";
 import { ShareGroups, type ShareGroupsOptions } from "../../share-groups/share-groups.ts";
 import { ClientMetrics } from "../../telemetry/client-metrics.ts";
-import { ApplicationTopics } from "../../topics/application-topics.ts";
 import { AutoCreation } from "../../topics/auto-creation.ts";
+import { StreamsInternalTopicCreator } from "../../topics/streams-internal-topic-creator.ts";
 import type { NodeStartup } from "./node-startup.ts";
 
-export interface ServiceParts {
+export interface ServiceDependencies {
   readonly configuration: EffectiveConfiguration;
   readonly listeners: readonly RequestListener[];
   readonly raft: RaftClient<MetadataRecord>;
@@ -41,7 +41,7 @@ export interface ServiceParts {
   readonly recoveries: Recoveries | undefined;
 }
 
-export function createNodeServices(startup: NodeStartup, parts: ServiceParts): NodeServices {
+export function createNodeServices(startup: NodeStartup, parts: ServiceDependencies): NodeServices {
   const { world, options } = startup;
   const { config, clusterId, authorizer, interNodeSecurity, tls } = options;
   const { configuration, listeners, raft, controller, quorum, partitions, replication, brokerEpoch, recoveries } =
@@ -91,7 +91,7 @@ export function createNodeServices(startup: NodeStartup, parts: ServiceParts): N
       permissions: () => authorizer.acls,
     }),
     autoCreation: new AutoCreation({ controller, config, logger: world.logger.child("AutoCreation") }),
-    applicationTopics: new ApplicationTopics({
+    applicationTopics: new StreamsInternalTopicCreator({
       clock,
       logger: world.logger.child("ApplicationTopics"),
       controller,

@@ -19,8 +19,8 @@ import {
 import { type RaftClient, readBootstrapCheckpoint } from "@samsa/raft";
 import { controllerConfig } from "../../configuration/controller-options.ts";
 import { ControllerChannel } from "../../controller-channel/controller-channel.ts";
-import { localQuorum } from "../../controller-channel/quorum-administration.ts";
-import { ImageWatch } from "../joining/image-watch.ts";
+import { localQuorumAdministration } from "../../controller-channel/quorum-administration.ts";
+import { MetadataImageWaiter } from "../joining/metadata-image-waiter.ts";
 import type { NodeStartup } from "./node-startup.ts";
 
 export interface OpenedController {
@@ -45,7 +45,7 @@ export async function openController(
     raft,
     config: controllerConfig(config, { clusterId, bootstrapRecords: bootstrap ?? defaultBootstrapRecords() }),
   });
-  const published = new ImageWatch(world.clock);
+  const published = new MetadataImageWaiter(world.clock);
   const toWatch: MetadataPublisher = {
     name: "watch",
     onMetadataUpdate(_, image) {
@@ -57,7 +57,7 @@ export async function openController(
   const channel = new ControllerChannel(world, {
     nodeId: config.nodeId,
     controller,
-    quorum: localQuorum(() => raft.requests),
+    quorum: localQuorumAdministration(() => raft.requests),
     // Undefined if this node leads: its own controller is about to become active.
     leaderEndpoint: () => (raft.leader.leaderId === config.nodeId ? undefined : raft.leaderEndpoint),
     knows: (endOffset, waitMsMax) =>

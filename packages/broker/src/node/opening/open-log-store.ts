@@ -4,7 +4,7 @@ import { type LogDirectory, LogStore, lockDirectory, readMetaProperties } from "
 import { isTiered } from "@samsa/metadata/configuration";
 import { emptyImage, type MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
-import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
+import { NodeStartError } from "../../configuration/node-start-error.ts";
 import type { TopicLogConfigs } from "../../configuration/topic-log-configs.ts";
 import { publishCorruptBatch } from "../../connections/diagnostics-channels.ts";
 import type { BrokerLifecycle } from "../joining/broker-lifecycle.ts";
@@ -16,7 +16,7 @@ import type { NodeStartup } from "./node-startup.ts";
  *
  * Invariant: they are closed after everything that is opened later, since their locks protect the whole node.
  */
-export class LoadingLogs {
+export class LogStoreLoader {
   readonly loaded: Promise<LogStore>;
   /** Called when a write of a partition failed because its disk is full. */
   foundNoRoom: (partition: string) => void = () => {};
@@ -62,7 +62,7 @@ export class LoadingLogs {
     const lock = await lockDirectory(world, path);
     this.#opening.closeWith(() => lock.release());
     const id = (await readMetaProperties(world, path))?.directoryId;
-    if (id === undefined) throw new NodeRefusedError(`meta.properties in ${path} has no directory.id`);
+    if (id === undefined) throw new NodeStartError(`meta.properties in ${path} has no directory.id`);
     return id;
   }
 

@@ -8,33 +8,33 @@ import { ReplicaDirectories } from "../../partitions/directories/replica-directo
 import { Partitions } from "../../partitions/partitions.ts";
 import { openReplication } from "../../replication/open-replication.ts";
 import type { Replication } from "../../replication/replication.ts";
-import { ImageWatch } from "../joining/image-watch.ts";
+import { MetadataImageWaiter } from "../joining/metadata-image-waiter.ts";
 import type { NodeStartup } from "./node-startup.ts";
-import type { LoadingLogs } from "./open-log-store.ts";
+import type { LogStoreLoader } from "./open-log-store.ts";
 
-export interface PartitionsParts {
+export interface PartitionsDependencies {
   readonly configuration: EffectiveConfiguration;
   readonly logConfigs: TopicLogConfigs;
   readonly limits: DynamicLimits;
   readonly listeners: readonly RequestListener[];
-  readonly logs: LoadingLogs;
+  readonly logs: LogStoreLoader;
 }
 
 export interface OpenedPartitions {
   readonly partitions: Partitions;
   readonly replication: Replication;
   readonly replicaDirectories: ReplicaDirectories;
-  readonly watch: ImageWatch;
+  readonly watch: MetadataImageWaiter;
   /** From now on `notify` is called with every image that becomes visible. */
   readonly whenVisible: (notify: (image: MetadataImage) => void) => void;
 }
 
 /** They must not get images before the logs are loaded. */
-export function openPartitions({ world, options }: NodeStartup, parts: PartitionsParts): OpenedPartitions {
+export function openPartitions({ world, options }: NodeStartup, parts: PartitionsDependencies): OpenedPartitions {
   const { configuration, logConfigs, limits, listeners, logs } = parts;
   const { config, pool, interNodeSecurity } = options;
   const { nodeId } = config;
-  const watch = new ImageWatch(world.clock);
+  const watch = new MetadataImageWaiter(world.clock);
   const replication = openReplication(world, { config, configuration, pool, security: interNodeSecurity.atBrokers });
   const notified: ((image: MetadataImage) => void)[] = [
     (image) => watch.changed(image),

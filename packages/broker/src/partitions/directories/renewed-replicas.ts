@@ -10,7 +10,7 @@ import { directoryOf, type MetadataImage } from "@samsa/metadata/image";
 import type { Partition } from "../partition.ts";
 
 /** Whether the controller must not learn yet that the replica of `nodeId` is in `directoryId`. */
-export function waitsForLeader(
+export function isDirectoryAssignmentDeferred(
   { log, topicId, index }: Pick<Partition, "log" | "topicId" | "index">,
   { topics, cluster }: MetadataImage,
   { nodeId, directoryId }: { readonly nodeId: number; readonly directoryId: string },

@@ -14,13 +14,13 @@ import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch, compression, type RecordToWrite } from "@samsa/protocol/records";
 import { RateLimitedLog } from "../../authorization/rate-limited-log.ts";
-import type { OtherBrokers } from "../../other-nodes/other-brokers.ts";
+import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import type { Partitions } from "../../partitions/partitions.ts";
-import type { OffsetRange } from "../partition-state/record-runs.ts";
+import type { OffsetRange } from "../partition-state/record-state-ranges.ts";
 import type { StateBatch } from "../partition-state/share-partition.ts";
 import type { DeadLetterSettings } from "../share-settings.ts";
-import { type FoundRecords, recordsBetween } from "./records-between.ts";
+import { type RecordsInRange, recordsBetween } from "./records-between.ts";
 
 export interface ArchivedRecords extends StateBatch, DeadLetterSettings {
   readonly groupId: string;
@@ -31,7 +31,7 @@ export interface DeadLettersOptions {
   readonly logger: Logger;
   readonly nodeId: number;
   readonly partitions: Partitions;
-  readonly brokers: OtherBrokers;
+  readonly brokers: InterBrokerClient;
   readonly controller: ControllerRequests;
   readonly broker: () => BrokerConfig;
 }
@@ -110,7 +110,7 @@ export class DeadLetters {
     });
   }
 
-  async #read(delivery: Delivery, range: OffsetRange): Promise<FoundRecords> {
+  async #read(delivery: Delivery, range: OffsetRange): Promise<RecordsInRange> {
     for (let attempt = 1; ; attempt++) {
       const found = await recordsBetween(delivery.source, range);
       if (found !== undefined) return found;

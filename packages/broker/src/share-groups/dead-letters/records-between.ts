@@ -3,14 +3,14 @@ import type { ReadResult } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import { forEachRecord, type Record } from "@samsa/protocol/records";
 import type { Partition } from "../../partitions/partition.ts";
-import type { OffsetRange } from "../partition-state/record-runs.ts";
+import type { OffsetRange } from "../partition-state/record-state-ranges.ts";
 import { batchesIn } from "../read-batches.ts";
 
 /** The bytes per read of the log; at least one batch is read. */
 const readBytesMax = 512 * 1024;
 const inflatedBytesMax = 64 * 1024 * 1024;
 
-export interface FoundRecords {
+export interface RecordsInRange {
   /** By offset; those that compaction or retention has removed are missing. */
   readonly records: ReadonlyMap<number, Pick<Record, "key" | "value">>;
   /** The last offset that was searched. */
@@ -23,7 +23,7 @@ const copyOf = (bytes: Buffer | null): Buffer | null => (bytes === null ? null :
 export async function recordsBetween(
   partition: Partition,
   { first, last }: OffsetRange,
-): Promise<FoundRecords | undefined> {
+): Promise<RecordsInRange | undefined> {
   const { logStartOffset, highWatermark } = partition.log;
   if (first < logStartOffset) return { records: new Map(), last: Math.min(last, logStartOffset - 1) };
   // A new leader's high watermark may still be below records that were delivered.

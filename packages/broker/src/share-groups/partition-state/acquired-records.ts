@@ -1,5 +1,5 @@
 /** Ranges of acquired records, as a member gets them. */
-import type { OffsetRange } from "./record-runs.ts";
+import type { OffsetRange } from "./record-state-ranges.ts";
 
 export interface AcquiredRecords extends OffsetRange {
   readonly deliveryCount: number;

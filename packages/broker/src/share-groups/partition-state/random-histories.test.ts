@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import type { AcquiredRecords } from "./acquired-records.ts";
-import type { OffsetRange } from "./record-runs.ts";
+import type { OffsetRange } from "./record-state-ranges.ts";
 import { type AcquireRequest, SharePartition, type ShareSettings, type StateBatch } from "./share-partition.ts";
 
 const settings: ShareSettings = { deliveriesMax: 4, locksMax: 40, lockMs: 100, mayRenew: true, hasDeadLetters: false };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import type { OffsetRange } from "./record-runs.ts";
+import type { OffsetRange } from "./record-state-ranges.ts";
 import { type AcquireRequest, SharePartition, type ShareSettings, type StateBatch } from "./share-partition.ts";
 
 const defaults: ShareSettings = {

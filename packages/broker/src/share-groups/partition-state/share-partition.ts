@@ -13,15 +13,15 @@ import type { ShareStateBatch } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { type AcquiredRecords, splitIntoBatchRanges, subtractRanges } from "./acquired-records.ts";
 import {
-  availableRun,
+  availableRange,
   isFinal,
   lengthOf,
   type OffsetRange,
-  type RecordRun,
-  RecordRuns,
   type RecordState,
+  type RecordStateRange,
+  RecordStateRanges,
   recordState,
-} from "./record-runs.ts";
+} from "./record-state-ranges.ts";
 
 /** The group's current settings. */
 export interface ShareSettings {
@@ -80,7 +80,7 @@ export interface StateBatch extends OffsetRange {
 const deliveriesToBeAlone = 3;
 
 export class SharePartition {
-  readonly #runs = new RecordRuns();
+  readonly #runs = new RecordStateRanges();
   readonly #settings: () => ShareSettings;
   #startOffset: number;
   #endOffset: number;
@@ -91,9 +91,10 @@ export class SharePartition {
     this.#startOffset = start;
     this.#endOffset = start;
     for (const batch of stored) {
-      if (batch.first > this.#endOffset) this.#append(availableRun({ first: this.#endOffset, last: batch.first - 1 }));
+      if (batch.first > this.#endOffset)
+        this.#append(availableRange({ first: this.#endOffset, last: batch.first - 1 }));
       const state = storedState(batch.state, settings().hasDeadLetters);
-      this.#append({ ...availableRun(batch, batch.deliveries), state });
+      this.#append({ ...availableRange(batch, batch.deliveries), state });
     }
     this.#moveStart();
   }
@@ -174,12 +175,12 @@ export class SharePartition {
     if (room <= 0 || next === undefined) return [];
     const first = Math.max(next.first, this.#endOffset);
     if (first > this.#endOffset) {
-      const gap = availableRun({ first: this.#endOffset, last: first - 1 });
+      const gap = availableRange({ first: this.#endOffset, last: first - 1 });
       this.#append(finished(gap, recordState.archived));
     }
     const requested = first + room - 1;
     const last = Math.min(batches.at(-1)?.last ?? -1, isExact ? requested : lastOfBatch(batches, requested));
-    this.#append(availableRun({ first, last }));
+    this.#append(availableRange({ first, last }));
     this.#markAcquired({ first, last }, request);
     return splitIntoBatchRanges({ first, last }, { batches, size: isExact ? Number.POSITIVE_INFINITY : batchSize });
   }
@@ -327,7 +328,7 @@ export class SharePartition {
     this.#runs.update(this.#fromStart(range), (run) => (isFree(run) ? finished(run, recordState.archived) : run));
   }
 
-  #append(run: RecordRun): void {
+  #append(run: RecordStateRange): void {
     this.#runs.append(run);
     this.#endOffset = run.last + 1;
   }
@@ -351,10 +352,10 @@ function storedState(state: number, hasDeadLetters: boolean): RecordState {
   return state === recordState.acknowledged ? recordState.acknowledged : recordState.archived;
 }
 
-const isFree = (run: RecordRun): boolean => run.state === recordState.available && run.next === undefined;
+const isFree = (run: RecordStateRange): boolean => run.state === recordState.available && run.next === undefined;
 
-const finished = (run: RecordRun, state: RecordState): RecordRun => ({
-  ...availableRun(run, run.deliveries),
+const finished = (run: RecordStateRange, state: RecordState): RecordStateRange => ({
+  ...availableRange(run, run.deliveries),
   state,
 });
 

@@ -14,10 +14,16 @@ import { describeAclsRequest } from "@samsa/protocol/messages/describe-acls-requ
 import { describeAclsResponse } from "@samsa/protocol/messages/describe-acls-response";
 import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { checkCode, missingFromResponse, type Outcome, outcomeByCode, type Requests } from "../requests/requests.ts";
+import {
+  missingFromResponse,
+  type Outcome,
+  outcomeOfErrorCode,
+  type Requests,
+  throwOnErrorCode,
+} from "../requests/requests.ts";
 import { type AuthorizedOperations, authorizedOperations } from "./authorized-operations.ts";
+import { checkNoUndefinedFields } from "./check-no-undefined-fields.ts";
 import { type Operation, operations } from "./operations.ts";
-import { refuseUndefined } from "./refuse-undefined.ts";
 
 const { MATCH: match, ...patternTypes } = aclPatternType;
 
@@ -61,14 +67,14 @@ export class AclsAdmin {
   }
 
   async list(filter: AclFilter = {}, options: CallOptions = {}): Promise<Acl[]> {
-    refuseUndefined(filter, "an ACL filter");
+    checkNoUndefinedFields(filter, "an ACL filter");
     const { resources } = await this.#requests.send({
       what: "listing the ACLs",
       target: "any",
       api: listApi,
       deadline: this.#requests.deadline(options),
       message: () => messageOfFilter(filter),
-      check: ({ errorCode, errorMessage }) => checkCode(errorCode, "DescribeAcls", errorMessage),
+      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, "DescribeAcls", errorMessage),
     });
     return resources.flatMap((resource) => resource.acls.map((acl) => aclOf({ ...resource, ...acl })));
   }
@@ -88,7 +94,7 @@ export class AclsAdmin {
 
   async create(acls: readonly AclToCreate[], options: CallOptions = {}): Promise<Outcome<Acl>[]> {
     const whole = acls.map((acl): Acl => {
-      refuseUndefined(acl, "a permission");
+      checkNoUndefinedFields(acl, "a permission");
       return { patternType: "LITERAL", host: "*", permissionType: "ALLOW", ...acl };
     });
     const { results } = await this.#requests.send({
@@ -107,7 +113,7 @@ export class AclsAdmin {
       }),
     });
     return whole.map((acl, index) =>
-      outcomeByCode(acl, results[index] ?? missingFromResponse, "creating an ACL", () => ({})),
+      outcomeOfErrorCode(acl, results[index] ?? missingFromResponse, "creating an ACL", () => ({})),
     );
   }
 
@@ -118,7 +124,7 @@ export class AclsAdmin {
   ): Promise<Outcome<{ readonly filter: AclFilter }, { readonly deleted: readonly Acl[] }>[]> {
     // An empty filter is probably a mistake, and would delete all ACLs.
     for (const filter of filters) {
-      refuseUndefined(filter, "an ACL filter");
+      checkNoUndefinedFields(filter, "an ACL filter");
       if (Object.keys(filter).length === 0)
         throw new KafkaError(
           "BAD_VALUE",
@@ -135,7 +141,7 @@ export class AclsAdmin {
     return filters.map((filter, index) => {
       const { matchingAcls, ...returned } = filterResults[index] ?? { ...missingFromResponse, matchingAcls: [] };
       const failed = [returned, ...matchingAcls].find(({ errorCode }) => errorCode !== 0);
-      return outcomeByCode({ filter }, failed ?? returned, "deleting permissions", () => ({
+      return outcomeOfErrorCode({ filter }, failed ?? returned, "deleting permissions", () => ({
         deleted: matchingAcls.map(aclOf),
       }));
     });

@@ -2,7 +2,7 @@
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import type { Deadline } from "../../cluster/deadline.ts";
-import { inRequestOrder, type Outcome, outcomeByCode, type Requests } from "../requests/requests.ts";
+import { inRequestOrder, type Outcome, outcomeOfErrorCode, type Requests } from "../requests/requests.ts";
 import { type Operation, operationsIn } from "./operations.ts";
 
 const api = { request: metadataRequest, response: metadataResponse, lowestVersion: 8 };
@@ -24,7 +24,7 @@ export async function authorizedOperations(
     message: () => ({ topics, allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true }),
   });
   return inRequestOrder(topics, response.topics, ({ name }) => name ?? "").map((topic) =>
-    outcomeByCode({ name: topic.name ?? "" }, topic, `topic ${topic.name}`, () => ({
+    outcomeOfErrorCode({ name: topic.name ?? "" }, topic, `topic ${topic.name}`, () => ({
       operations: operationsIn(topic.topicAuthorizedOperations),
     })),
   );

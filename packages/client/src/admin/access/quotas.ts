@@ -5,9 +5,15 @@ import { describeClientQuotasRequest } from "@samsa/protocol/messages/describe-c
 import { describeClientQuotasResponse } from "@samsa/protocol/messages/describe-client-quotas-response";
 import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { checkCode, missingFromResponse, type Outcome, outcomeByCode, type Requests } from "../requests/requests.ts";
+import {
+  missingFromResponse,
+  type Outcome,
+  outcomeOfErrorCode,
+  type Requests,
+  throwOnErrorCode,
+} from "../requests/requests.ts";
 import type { ChangeOptions } from "../topics.ts";
-import { refuseUndefined } from "./refuse-undefined.ts";
+import { checkNoUndefinedFields } from "./check-no-undefined-fields.ts";
 
 /**
  * What the quotas apply to: a user, a client, a user with one client, or an IP address. Null stands for the default,
@@ -65,14 +71,14 @@ export class QuotasAdmin {
     filter: QuotaFilter = {},
     { isStrict = false, ...options }: DescribeQuotasOptions = {},
   ): Promise<Quota[]> {
-    refuseUndefined(filter, "a quota filter");
+    checkNoUndefinedFields(filter, "a quota filter");
     const { entries } = await this.#requests.send({
       what: "describing the quotas",
       target: "any",
       api: describeApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ components: componentsOf(filter), strict: isStrict }),
-      check: ({ errorCode, errorMessage }) => checkCode(errorCode, "DescribeClientQuotas", errorMessage),
+      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, "DescribeClientQuotas", errorMessage),
     });
     return (entries ?? []).map(({ entity, values }) => ({
       entity: entityOf(entity),
@@ -95,7 +101,7 @@ export class QuotasAdmin {
     const responses = new Map(entries.map((entry) => [nameOf(entityOf(entry.entity)), entry]));
     return changes.map(({ entity }) => {
       const name = nameOf(entity);
-      return outcomeByCode(
+      return outcomeOfErrorCode(
         { entity },
         responses.get(name) ?? missingFromResponse,
         `changing the quotas of ${name}`,
@@ -115,7 +121,7 @@ function componentsOf(filter: QuotaFilter) {
 }
 
 function messageOfChange({ entity, set = {}, remove = [] }: QuotaChange) {
-  refuseUndefined(entity, "a quota entity");
+  checkNoUndefinedFields(entity, "a quota entity");
   for (const [key, value] of Object.entries(set))
     if (!Number.isFinite(value))
       throw new KafkaError("BAD_VALUE", `${key} of ${nameOf(entity)}: ${value} is not a number`);

@@ -12,7 +12,7 @@ import { renewDelegationTokenRequest } from "@samsa/protocol/messages/renew-dele
 import { renewDelegationTokenResponse } from "@samsa/protocol/messages/renew-delegation-token-response";
 import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { checkCode, type Requests } from "../requests/requests.ts";
+import { type Requests, throwOnErrorCode } from "../requests/requests.ts";
 
 /** A delegation token. Users are written as `User:mia`, times in milliseconds since 1970. */
 export interface DelegationToken {
@@ -98,7 +98,7 @@ export class TokensAdmin {
           ownerPrincipalName: ownerParts.principalName,
         }),
       }),
-      check: ({ errorCode }) => checkCode(errorCode, "CreateDelegationToken"),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, "CreateDelegationToken"),
     });
     return tokenOf({
       ...response,
@@ -117,7 +117,7 @@ export class TokensAdmin {
       api: renewApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ hmac: Buffer.from(hmac, "base64"), renewPeriodMs: periodMs }),
-      check: ({ errorCode }) => checkCode(errorCode, "RenewDelegationToken"),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, "RenewDelegationToken"),
     });
     return Number(expiryTimestampMs);
   }
@@ -130,7 +130,7 @@ export class TokensAdmin {
       api: expireApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ hmac: Buffer.from(hmac, "base64"), expiryTimePeriodMs: afterMs }),
-      check: ({ errorCode }) => checkCode(errorCode, "ExpireDelegationToken"),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, "ExpireDelegationToken"),
     });
     return Number(expiryTimestampMs);
   }
@@ -144,7 +144,7 @@ export class TokensAdmin {
       api: describeApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ owners: requested }),
-      check: ({ errorCode }) => checkCode(errorCode, "DescribeDelegationToken"),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, "DescribeDelegationToken"),
     });
     return tokens.map(tokenOf).toSorted((a, b) => a.issueTimestamp - b.issueTimestamp);
   }

@@ -10,15 +10,15 @@ import { alterUserScramCredentialsResponse } from "@samsa/protocol/messages/alte
 import { describeUserScramCredentialsRequest } from "@samsa/protocol/messages/describe-user-scram-credentials-request";
 import { describeUserScramCredentialsResponse } from "@samsa/protocol/messages/describe-user-scram-credentials-response";
 import type { CallOptions, Deadline } from "../../cluster/deadline.ts";
-import { derive } from "../../connections/sasl/scram.ts";
+import { deriveSaltedPassword } from "../../connections/sasl/scram.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import {
-  checkCode,
   inRequestOrder,
   missingFromResponse,
   type Outcome,
-  outcomeByCode,
+  outcomeOfErrorCode,
   type Requests,
+  throwOnErrorCode,
 } from "../requests/requests.ts";
 
 const mechanisms = {
@@ -72,14 +72,14 @@ export class UsersAdmin {
       deadline: this.#requests.deadline(options),
       // Both null and an empty list stand for all users, but Apache Kafka fails to send a refusal for null.
       message: () => ({ users: (names ?? []).map((name) => ({ name })) }),
-      check: ({ errorCode, errorMessage }) => checkCode(errorCode, "DescribeUserScramCredentials", errorMessage),
+      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, "DescribeUserScramCredentials", errorMessage),
     });
     const inOrder =
       names === undefined
         ? results.toSorted((a, b) => (a.user < b.user ? -1 : 1))
         : inRequestOrder(names, results, (each) => (typeof each === "string" ? each : each.user));
     return inOrder.map((user) =>
-      outcomeByCode({ name: user.user }, user, `describing user ${user.user}`, () => ({
+      outcomeOfErrorCode({ name: user.user }, user, `describing user ${user.user}`, () => ({
         credentials: user.credentialInfos.map(({ mechanism, iterations }) => ({
           mechanism: mechanismOf(mechanism),
           iterations,
@@ -99,7 +99,7 @@ export class UsersAdmin {
         if (typeof password !== "string" || password === "")
           throw new KafkaError("BAD_VALUE", `the password of ${name} is empty`);
         const salt = Buffer.from(this.#requests.cluster.world.random.bytes(saltBytes));
-        const saltedPassword = await derive(password, salt, iterations, hash);
+        const saltedPassword = await deriveSaltedPassword(password, salt, iterations, hash);
         return { name, mechanism: code, iterations, salt, saltedPassword };
       }),
     );
@@ -125,7 +125,7 @@ export class UsersAdmin {
     });
     const responses = new Map(results.map((result) => [result.user, result]));
     return credentials.map(({ name, mechanism }) =>
-      outcomeByCode(
+      outcomeOfErrorCode(
         { name, mechanism },
         responses.get(name) ?? missingFromResponse,
         `changing user ${name}`,

@@ -18,7 +18,7 @@ import type { BrokerAddress } from "../../connections/broker-address.ts";
 import { decodeAssignment } from "../../consumer/group/classic/consumer-protocol.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
-import { checkCode, type Requests } from "../requests/requests.ts";
+import { type Requests, throwOnErrorCode } from "../requests/requests.ts";
 import { describeStreamsGroup } from "./describe-streams-group.ts";
 
 export interface GroupMember {
@@ -116,7 +116,7 @@ async function consumerGroup(requests: Requests, groupId: string, deadline: Dead
     api: consumerApi,
     deadline,
     message: () => ({ groupIds: [groupId] }),
-    check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+    check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
   });
   const [group] = response.groups;
   if (group === undefined) throw new KafkaError("GROUP_ID_NOT_FOUND", `group ${groupId} does not exist`);
@@ -159,7 +159,7 @@ async function classicGroup(requests: Requests, groupId: string, deadline: Deadl
     api: classicApi,
     deadline,
     message: () => ({ groups: [groupId] }),
-    check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+    check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
   });
   const [group] = response.groups;
   if (group === undefined || group.groupState === deadState)

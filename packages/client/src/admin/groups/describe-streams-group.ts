@@ -8,7 +8,7 @@ import {
 import type { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
-import { checkCode, type Requests } from "../requests/requests.ts";
+import { type Requests, throwOnErrorCode } from "../requests/requests.ts";
 import { topicsByName } from "../requests/topics-by-name.ts";
 import type { DescribedGroup, GroupMember, GroupTask } from "./describe-group.ts";
 
@@ -26,7 +26,7 @@ export async function describeStreamsGroup(
     api,
     deadline,
     message: () => ({ groupIds: [groupId] }),
-    check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+    check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
   });
   const [group] = response.groups;
   if (group === undefined) throw new KafkaError("GROUP_ID_NOT_FOUND", `group ${groupId} does not exist`);

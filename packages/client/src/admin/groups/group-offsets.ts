@@ -11,7 +11,7 @@ import { loadCodecs } from "@samsa/protocol/records";
 import { coordinatorErrors } from "../../cluster/coordinator-errors.ts";
 import type { CallOptions, Deadline } from "../../cluster/deadline.ts";
 import { FetchedRecords } from "../../consumer/fetched-records.ts";
-import { loadPart } from "../../load-part.ts";
+import { importClientModule } from "../../import-client-module.ts";
 import type { OffsetToCommit } from "../../offsets/group-identity.ts";
 import {
   byTopic,
@@ -21,12 +21,12 @@ import {
 } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
 import {
-  checkCode,
   inRequestOrder,
   type Outcome,
-  outcomeByCode,
   outcomeOf,
+  outcomeOfErrorCode,
   type Requests,
+  throwOnErrorCode,
 } from "../requests/requests.ts";
 import { sendToLeaders } from "../requests/send-to-leaders.ts";
 import { committedOffsets, offsetsOfGroups } from "./offsets-of-groups.ts";
@@ -165,7 +165,7 @@ export class GroupOffsets {
       // A cluster's first group has no coordinator for a moment. The response has that at every partition.
       check(response) {
         const code = response.topics[0]?.partitions[0]?.errorCode ?? 0;
-        if (coordinatorErrors.has(code)) checkCode(code, `changing the offsets of group ${groupId}`);
+        if (coordinatorErrors.has(code)) throwOnErrorCode(code, `changing the offsets of group ${groupId}`);
       },
     });
     const outcomes = response.topics.flatMap(({ name, partitions }) =>
@@ -186,7 +186,7 @@ export class GroupOffsets {
       api: deleteApi,
       deadline,
       message: () => ({ groupId, topics }),
-      check: ({ errorCode }) => checkCode(errorCode, `deleting offsets of group ${groupId}`),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, `deleting offsets of group ${groupId}`),
     });
     const outcomes = response.topics.flatMap(({ name, partitions: returned }) =>
       returned.map((each) => partitionOutcome(name, each, `deleting the offset of group ${groupId} for`)),
@@ -203,7 +203,8 @@ export class GroupOffsets {
       deadline,
       message: (version) =>
         version >= severalGroupsVersion ? { groups: [{ groupId, topics: null }] } : { groupId, topics: null },
-      check: (whole) => checkCode((whole.groups[0] ?? whole).errorCode, `fetching the offsets of group ${groupId}`),
+      check: (whole) =>
+        throwOnErrorCode((whole.groups[0] ?? whole).errorCode, `fetching the offsets of group ${groupId}`),
     });
     return committedOffsets((response.groups[0] ?? response).topics);
   }
@@ -226,9 +227,9 @@ export class GroupOffsets {
         topics: [{ topic, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: 1 }] }],
       }),
     });
-    await loadPart(async () => loadCodecs(response));
+    await importClientModule(async () => loadCodecs(response));
     const returned = response.responses[0]?.partitions[0];
-    checkCode(returned?.errorCode ?? 0, `reading ${topic}-${partition} at offset ${offset}`);
+    throwOnErrorCode(returned?.errorCode ?? 0, `reading ${topic}-${partition} at offset ${offset}`);
     const records = returned?.records ?? Buffer.alloc(0);
     return new FetchedRecords(`${topic}-${partition}`, records, offset).take()[0]?.timestamp;
   }
@@ -244,7 +245,7 @@ function partitionOutcome(
   what: string,
 ): Outcome<TopicPartition> {
   const partition = returned.partitionIndex;
-  return outcomeByCode({ topic, partition }, returned, `${what} ${topic}-${partition}`, () => ({}));
+  return outcomeOfErrorCode({ topic, partition }, returned, `${what} ${topic}-${partition}`, () => ({}));
 }
 
 function timeLeft({ leftMs, signal }: Deadline): CallOptions {

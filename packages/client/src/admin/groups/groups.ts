@@ -14,12 +14,12 @@ import type { OffsetToCommit } from "../../offsets/group-identity.ts";
 import type { TopicPartition, TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
 import {
-  checkCode,
   type OnMissing,
   type Outcome,
-  outcomeByCode,
   outcomeOf,
+  outcomeOfErrorCode,
   type Requests,
+  throwOnErrorCode,
 } from "../requests/requests.ts";
 import { describeGroup, type GroupDescription } from "./describe-group.ts";
 import { type CommittedOffset, GroupOffsets, type GroupProgress, type OffsetWithLag } from "./group-offsets.ts";
@@ -81,7 +81,7 @@ export class GroupsAdmin {
         api: listApi,
         deadline: this.#requests.deadline(options),
         message: () => ({}),
-        check: (response) => checkCode(response.errorCode, "ListGroups"),
+        check: (response) => throwOnErrorCode(response.errorCode, "ListGroups"),
       },
       onMissing,
     );
@@ -122,7 +122,7 @@ export class GroupsAdmin {
             api: deleteApi,
             deadline,
             message: () => ({ groupsNames: [groupId] }),
-            check: ({ results }) => checkCode(results[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR, what),
+            check: ({ results }) => throwOnErrorCode(results[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR, what),
           });
           return {};
         }),
@@ -206,10 +206,10 @@ export class GroupsAdmin {
           ...(version >= reasonVersion ? { reason: "removed by an administrator" } : {}),
         })),
       }),
-      check: (whole) => checkCode(whole.errorCode, `removing members of group ${groupId}`),
+      check: (whole) => throwOnErrorCode(whole.errorCode, `removing members of group ${groupId}`),
     });
     return response.members.map((member) =>
-      outcomeByCode(
+      outcomeOfErrorCode(
         { memberId: member.memberId, instanceId: member.groupInstanceId },
         member,
         `removing member ${member.groupInstanceId ?? member.memberId}`,

@@ -18,12 +18,12 @@ import {
 } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
 import {
-  checkCode,
   inRequestOrder,
   type Outcome,
-  outcomeByCode,
   outcomeOf,
+  outcomeOfErrorCode,
   type Requests,
+  throwOnErrorCode,
 } from "../requests/requests.ts";
 import { coordinatorOf } from "./describe-group.ts";
 import type { GroupsAdmin, ListedGroup, ListGroupsOptions } from "./groups.ts";
@@ -104,12 +104,12 @@ export class ShareGroupsAdmin {
       api: offsetsApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ groups: [{ groupId, topics: null }] }),
-      check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+      check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
     });
     return (response.groups[0]?.topics ?? [])
       .flatMap(({ topicName: topic, partitions }) =>
         partitions.map((each) =>
-          outcomeByCode({ topic, partition: each.partitionIndex }, each, what, () => ({
+          outcomeOfErrorCode({ topic, partition: each.partitionIndex }, each, what, () => ({
             startOffset: each.startOffset < 0 ? null : Number(each.startOffset),
             leaderEpoch: each.leaderEpoch,
             lag: each.startOffset < 0 || each.lag < 0 ? null : Number(each.lag),
@@ -157,12 +157,12 @@ export class ShareGroupsAdmin {
         groupId,
         topics: topics.map(({ name: topicName, partitions }) => ({ topicName, partitions })),
       }),
-      check: ({ errorCode, errorMessage }) => checkCode(errorCode, what, errorMessage),
+      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage),
     });
     const outcomes = response.responses.flatMap(({ topicName: topic, partitions }) =>
       partitions.map((each) => {
         const topicPartition = { topic, partition: each.partitionIndex };
-        return outcomeByCode(topicPartition, each, `${what} for ${partitionName(topicPartition)}`, () => ({}));
+        return outcomeOfErrorCode(topicPartition, each, `${what} for ${partitionName(topicPartition)}`, () => ({}));
       }),
     );
     return inRequestOrder(offsets, outcomes, partitionName);
@@ -181,10 +181,10 @@ export class ShareGroupsAdmin {
       api: deleteApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ groupId, topics: topics.map((topicName) => ({ topicName })) }),
-      check: ({ errorCode, errorMessage }) => checkCode(errorCode, what, errorMessage),
+      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage),
     });
     const outcomes = response.responses.map(({ topicName: topic, ...returned }) =>
-      outcomeByCode({ topic }, returned, `${what} for ${topic}`, () => ({})),
+      outcomeOfErrorCode({ topic }, returned, `${what} for ${topic}`, () => ({})),
     );
     return inRequestOrder(
       topics.map((topic) => ({ topic })),
@@ -201,7 +201,7 @@ export class ShareGroupsAdmin {
       api: describeApi,
       deadline,
       message: () => ({ groupIds: [groupId] }),
-      check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+      check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
     });
     const [group] = response.groups;
     if (group === undefined) throw new KafkaError("GROUP_ID_NOT_FOUND", `share group ${groupId} does not exist`);

@@ -1,8 +1,8 @@
 /** Sends the requests of the admin client, within the caller's timeout, and builds an outcome for each item. */
 import type { Cluster, Target } from "../../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../../cluster/deadline.ts";
-import { purposeOf } from "../../cluster/purposes.ts";
-import type { Api, MessageOf } from "../../connections/api.ts";
+import { defaultConnectionPurpose } from "../../cluster/purposes.ts";
+import type { Api, RequestBuilder } from "../../connections/api.ts";
 import { formatBroker } from "../../connections/broker-address.ts";
 import type { ConnectionPurpose } from "../../connections/connections.ts";
 import { KafkaError } from "../../kafka-error.ts";
@@ -19,7 +19,7 @@ export interface AdminRequest<Request, Response> {
   readonly what: string;
   readonly target: Target;
   readonly api: Api<Request, Response>;
-  readonly message: MessageOf<Request>;
+  readonly message: RequestBuilder<Request>;
   readonly deadline: Deadline;
   /** Throws if the whole request was rejected. */
   readonly check?: (response: Response) => void;
@@ -73,7 +73,7 @@ export class Requests {
   /** Sends the request once. Throws `BrokerTimeoutError` when the broker's time limit expires. */
   async sendOnce<Request, Response>(adminRequest: Omit<AdminRequest<Request, Response>, "what">): Promise<Response> {
     const { api, message, deadline, check } = adminRequest;
-    const target = await this.#reached(adminRequest.target, purposeOf(api.request), deadline);
+    const target = await this.#reached(adminRequest.target, defaultConnectionPurpose(api.request), deadline);
     const response = await this.cluster.send(target, api, message, {
       deadline,
       requestTimeoutMs: millisecondsLeft(deadline),
@@ -174,7 +174,7 @@ export async function outcomeOf<Item extends object, Result extends object>(
 }
 
 /** Throws when the code stands for an error. */
-export function checkCode(code: number, what: string, message?: string | null): void {
+export function throwOnErrorCode(code: number, what: string, message?: string | null): void {
   if (code !== 0) throw KafkaError.ofCode(code, what, message);
 }
 
@@ -182,7 +182,7 @@ export function checkCode(code: number, what: string, message?: string | null): 
 export const missingFromResponse = { errorCode: -1, errorMessage: "the broker's response does not contain it" };
 
 /** Returns the outcome of an item from its error code in the response. */
-export function outcomeByCode<Item extends object, Result extends object>(
+export function outcomeOfErrorCode<Item extends object, Result extends object>(
   item: Item,
   returned: { readonly errorCode: number; readonly errorMessage?: string | null },
   what: string,

@@ -6,9 +6,9 @@ import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-r
 import { KafkaError } from "../../kafka-error.ts";
 import { formatBroker } from "../broker-address.ts";
 import type { BrokerConnection } from "../broker-connection.ts";
-import { loginMessage } from "./login-message.ts";
 import { oauthBearer } from "./oauth-bearer.ts";
 import { plain } from "./plain.ts";
+import { saslAuthenticateCodec } from "./sasl-authenticate-codec.ts";
 import { scram } from "./scram.ts";
 
 export interface PasswordLogin {
@@ -51,7 +51,7 @@ export type SaslConversation = (received: Buffer) => Buffer | undefined | Promis
 
 /** From version 1 on the messages of the login are requests of their own. */
 const handshakeApi = { request: saslHandshakeRequest, response: saslHandshakeResponse, lowestVersion: 1 };
-const authenticateApi = { request: loginMessage, response: saslAuthenticateResponse };
+const authenticateApi = { request: saslAuthenticateCodec, response: saslAuthenticateResponse };
 
 export function authenticator(options: SaslOptions): (connection: BrokerConnection) => Promise<number> {
   return async (connection) => {

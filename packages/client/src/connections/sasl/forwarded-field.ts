@@ -17,11 +17,11 @@ export function writeForwardedFor(writer: Writer, forwardedFor: string): void {
 
 /** Reads the tagged fields of a message. Returns undefined if this one is missing. */
 export function readForwardedFor(reader: Reader): string | undefined {
-  return readTaggedText(reader, tag);
+  return readTaggedString(reader, tag);
 }
 
 /** Reads the tagged fields of a message. Returns the text with this tag; undefined if it is missing. */
-export function readTaggedText(reader: Reader, ownTag: number): string | undefined {
+export function readTaggedString(reader: Reader, ownTag: number): string | undefined {
   let text: string | undefined;
   for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
     const found = reader.uvarint("tag");

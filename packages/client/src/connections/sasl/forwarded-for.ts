@@ -3,17 +3,17 @@
  * server, but ACLs can apply to a single address, so the server sends that of the user. It is authenticated with the
  * incarnation id of the node, which only the nodes of the cluster know from the metadata log.
  *
- * The address is in a field of the login (`login-message.ts`).
+ * The address is in a field of the login (`sasl-authenticate-codec.ts`).
  */
 import { createHmac, timingSafeEqual } from "node:crypto";
 
-export interface Voucher {
+export interface NodeCredential {
   readonly nodeId: number;
   readonly incarnationId: string;
 }
 
 /** The user of a connection whose login comes later. */
-export const noUser = "";
+export const pendingLoginUser = "";
 
 export interface ForwardedUser {
   readonly username: string;
@@ -21,7 +21,7 @@ export interface ForwardedUser {
 }
 
 /** Returns the value for `PasswordLogin.forwardedFor`. */
-export function forwardedFor({ nodeId, incarnationId }: Voucher, whereabouts: ForwardedUser): string {
+export function forwardedFor({ nodeId, incarnationId }: NodeCredential, whereabouts: ForwardedUser): string {
   return `${nodeId} ${proofOf(incarnationId, whereabouts)} ${whereabouts.address}`;
 }
 

@@ -18,7 +18,12 @@ const header = "biws";
 type Digest = "SHA-256" | "SHA-512";
 
 /** Returns the salted password, from which the proofs of both sides are computed. */
-export async function derive(password: string, salt: Uint8Array, iterations: number, hash: Digest): Promise<Buffer> {
+export async function deriveSaltedPassword(
+  password: string,
+  salt: Uint8Array,
+  iterations: number,
+  hash: Digest,
+): Promise<Buffer> {
   const { subtle } = webcrypto;
   const key = await subtle.importKey("raw", bytesOf(password), "PBKDF2", false, ["deriveBits"]);
   const bits = hash === "SHA-512" ? 512 : 256;
@@ -49,7 +54,7 @@ export function scram({ mechanism, username, password, tokenAuth }: PasswordLogi
       ]);
       return Buffer.from(await webcrypto.subtle.sign("HMAC", key, bytesOf(text)));
     };
-    const salted = await derive(password, Buffer.from(salt, "base64"), count, hash);
+    const salted = await deriveSaltedPassword(password, Buffer.from(salt, "base64"), count, hash);
     const clientKey = await hmac(salted, "Client Key");
     const withoutProof = `c=${header},r=${whole}`;
     const authMessage = `${first},${received},${withoutProof}`;

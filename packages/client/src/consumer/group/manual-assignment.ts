@@ -7,8 +7,8 @@ import { Deadline } from "../../cluster/deadline.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
+import { HeartbeatDelay } from "./heartbeat-delay.ts";
 import type { AssignmentOwner, Membership } from "./membership.ts";
-import { Pause } from "./pause.ts";
 import type { SubscribedTopics } from "./subscribed-topics.ts";
 
 const lookMs = 5000;
@@ -20,7 +20,7 @@ export class ManualAssignment implements Membership {
   readonly identity: GroupIdentity | undefined;
   readonly #cluster: Cluster;
   readonly #requested: readonly TopicPartition[] | SubscribedTopics;
-  readonly #pause: Pause;
+  readonly #pause: HeartbeatDelay;
   #owned: readonly TopicPartition[] = [];
   #owner: AssignmentOwner | undefined;
   #isOver = false;
@@ -28,7 +28,7 @@ export class ManualAssignment implements Membership {
   constructor(cluster: Cluster, requested: readonly TopicPartition[] | SubscribedTopics, groupId?: string) {
     this.#cluster = cluster;
     this.#requested = requested;
-    this.#pause = new Pause(cluster.world.clock);
+    this.#pause = new HeartbeatDelay(cluster.world.clock);
     this.identity = groupId === undefined ? undefined : { groupId, memberId: "", instanceId: null, generation: -1 };
   }
 

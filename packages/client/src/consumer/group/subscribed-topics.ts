@@ -144,6 +144,6 @@ function widened(pattern: RegExp, names: readonly string[]): RegExp {
  * Converts the pattern to the brokers' syntax (RE2), with the flags at the start. Of JavaScript's flags only `i`
  * matters for topic names.
  */
-export function brokerPattern({ source, flags }: RegExp): string {
+export function toRe2Pattern({ source, flags }: RegExp): string {
   return flags.includes("i") ? `(?i)${source}` : source;
 }

@@ -2,7 +2,7 @@
 import { zeroUuid } from "@samsa/protocol";
 import { type FetchRequest, fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchResponse, fetchResponse } from "@samsa/protocol/messages/fetch-response";
-import type { Api, MessageOf } from "../../connections/api.ts";
+import type { Api, RequestBuilder } from "../../connections/api.ts";
 import type { TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 
 /**
@@ -47,16 +47,16 @@ export interface FetchLimits {
 
 interface Fetch {
   readonly api: Api<FetchRequest, FetchResponse>;
-  readonly message: MessageOf<FetchRequest>;
+  readonly message: RequestBuilder<FetchRequest>;
 }
 
-export function withoutSession(position: FetchPosition): FetchPartitions {
+export function sessionlessFetch(position: FetchPosition): FetchPartitions {
   const hasIds = (position.topicId ?? zeroUuid) !== zeroUuid;
   return { sessionId: 0, sessionEpoch: sessionless, hasIds, positions: [position], forgotten: [] };
 }
 
 /** Uses topic ids if all of them are known. */
-export function fetchFrom(requested: FetchPartitions, limits: FetchLimits): Fetch {
+export function sendFetchRequest(requested: FetchPartitions, limits: FetchLimits): Fetch {
   const { sessionId, sessionEpoch, hasIds, positions, forgotten } = requested;
   return {
     api: {

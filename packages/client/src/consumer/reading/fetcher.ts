@@ -16,17 +16,17 @@ import type { FetchResponse, FetchResponsePartitionData } from "@samsa/protocol/
 import { loadCodecs } from "@samsa/protocol/records";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
+import { importClientModule } from "../../import-client-module.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { loadPart } from "../../load-part.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import type { LogPosition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import { FetchedRecords } from "../fetched-records.ts";
-import { positionAfter } from "./batches/batch-bounds.ts";
-import { type FetchPartitions, fetchFrom } from "./fetch-request.ts";
+import { positionAfterBatches } from "./batches/batch-bounds.ts";
+import { type FetchPartitions, sendFetchRequest } from "./fetch-request.ts";
 import { FetchSession, type SessionPartition } from "./fetch-session.ts";
 import type { PartitionState } from "./partition-state.ts";
-import { currentLeader, RefusedPartitions } from "./refused-partitions.ts";
+import { currentLeader, PartitionsInBackoff } from "./partitions-in-backoff.ts";
 
 /** A response uses at most this part of the memory, so that the next ones can arrive while it is being processed. */
 const responsesInBuffer = 4;
@@ -77,7 +77,7 @@ export class Fetcher {
   readonly #inFlight = new Map<number, FetchInFlight>();
   readonly #sessions = new Map<number, FetchSession>();
   /** Partitions that their broker has rejected. They wait for current metadata. */
-  readonly #refused: RefusedPartitions;
+  readonly #refused: PartitionsInBackoff;
   /** The size of the responses whose records are not all taken. */
   #heldBytes = 0;
   #served = 0;
@@ -86,7 +86,7 @@ export class Fetcher {
 
   constructor(options: FetcherOptions) {
     this.#options = options;
-    this.#refused = new RefusedPartitions({ ...options, freed: () => this.wake() });
+    this.#refused = new PartitionsInBackoff({ ...options, freed: () => this.wake() });
   }
 
   /** Called when there may be more to read, or more free memory. */
@@ -246,7 +246,7 @@ export class Fetcher {
       const { api, message } = this.#request(session.request(partitions), bytesMax, waitMs);
       const response = await cluster.send({ broker }, api, message, how);
       const codecs = loadCodecs(response);
-      if (codecs !== undefined) await loadPart(() => codecs);
+      if (codecs !== undefined) await importClientModule(() => codecs);
       if (session.handleResponse(response)) this.#takeAll(response, session);
     } catch (error) {
       session.lost();
@@ -276,7 +276,7 @@ export class Fetcher {
 
   #request(positions: FetchPartitions, bytesMax: number, waitMsMax = 0) {
     const { settings } = this.#options;
-    return fetchFrom(positions, {
+    return sendFetchRequest(positions, {
       waitMsMax,
       bytesMin: settings.fetchBytesMin,
       bytesMax,
@@ -356,7 +356,7 @@ export class Fetcher {
       producerId: Number(producerId),
       firstOffset: Number(firstOffset),
     }));
-    const next = positionAfter(records, { offset, leaderEpoch: partition.fetchEpoch });
+    const next = positionAfterBatches(records, { offset, leaderEpoch: partition.fetchEpoch });
     partition.fetchOffset = next.offset;
     partition.fetchEpoch = next.leaderEpoch;
     partition.servedAt = ++this.#served;

@@ -11,13 +11,13 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
-import { offsetsAt, sendListOffsets, specialTimestamp } from "../../offsets/list-offsets.ts";
+import { offsetsForTimestamp, sendListOffsets, specialTimestamp } from "../../offsets/list-offsets.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import { type LogPosition, partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import type { NewPartitions } from "./new-partitions.ts";
 import type { PartitionState } from "./partition-state.ts";
-import { currentLeader, RefusedPartitions } from "./refused-partitions.ts";
+import { currentLeader, PartitionsInBackoff } from "./partitions-in-backoff.ts";
 
 export interface PositionsOptions {
   readonly cluster: Cluster;
@@ -42,7 +42,7 @@ const endsTimeoutMs = 5000;
 
 export class Positions {
   readonly #options: PositionsOptions;
-  readonly #refused: RefusedPartitions;
+  readonly #refused: PartitionsInBackoff;
   /** The partitions with a request in flight. */
   readonly #requested = new Set<PartitionState>();
   /** The end offsets from before `onAssigned`. */
@@ -51,7 +51,7 @@ export class Positions {
 
   constructor(options: PositionsOptions) {
     this.#options = options;
-    this.#refused = new RefusedPartitions({ ...options, freed: () => this.wake() });
+    this.#refused = new PartitionsInBackoff({ ...options, freed: () => this.wake() });
   }
 
   close(): void {
@@ -73,7 +73,7 @@ export class Positions {
     );
     const options = { isReadCommitted: settings.isReadCommitted, deadline };
     const noting = Array.from(byLeader.values(), async (led) => {
-      const ends = await offsetsAt(cluster, led, specialTimestamp.latest, options);
+      const ends = await offsetsForTimestamp(cluster, led, specialTimestamp.latest, options);
       const byName = new Map(ends.map((end) => [partitionName(end), end]));
       for (const state of led) {
         const end = byName.get(state.name);

@@ -12,7 +12,7 @@ const bytesInTurn = 16_384;
 const triesMax = 10;
 
 /** The waiting records of a partition. */
-export interface PartitionLoad {
+export interface PartitionBacklog {
   /** The bytes of its records that are not acknowledged. */
   readonly bytes: number;
   /** Records that wait for memory. While there are any, the partition takes no others. */
@@ -33,7 +33,7 @@ export class StickyPartitions {
   }
 
   /** `loads` has an entry for each partition of the topic, and `bytes` is the size of the record. */
-  partitionOf(topic: TopicInfo, loads: readonly PartitionLoad[], bytes: number): number {
+  partitionOf(topic: TopicInfo, loads: readonly PartitionBacklog[], bytes: number): number {
     let turn = this.#turns.get(topic.name);
     if (turn === undefined) {
       turn = { partition: this.#choose(topic, loads, -1), bytes: 0 };
@@ -49,7 +49,7 @@ export class StickyPartitions {
   /**
    * Draws two partitions and takes the one with fewer waiting bytes, so that a slow broker gets less than a fast one.
    */
-  #choose(topic: TopicInfo, loads: readonly PartitionLoad[], last: number): number {
+  #choose(topic: TopicInfo, loads: readonly PartitionBacklog[], last: number): number {
     const isOther = (partition: number): boolean => partition !== last && isFit(topic, loads, partition);
     const [first, second] = [this.#draw(topic, isOther), this.#draw(topic, isOther)];
     if (first !== undefined && second !== undefined)
@@ -71,6 +71,6 @@ function isLed({ partitions }: TopicInfo, partition: number): boolean {
   return (partitions[partition]?.leader ?? -1) >= 0;
 }
 
-function isFit(topic: TopicInfo, loads: readonly PartitionLoad[], partition: number): boolean {
+function isFit(topic: TopicInfo, loads: readonly PartitionBacklog[], partition: number): boolean {
   return isLed(topic, partition) && loads[partition]?.line.length === 0;
 }

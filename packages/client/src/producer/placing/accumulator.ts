@@ -19,7 +19,7 @@ import type { ProducerSettings } from "../producer-options.ts";
 import { PartitionQueue } from "../sending/partition-queue.ts";
 import { ProducerBatch } from "../sending/producer-batch.ts";
 import type { UnhandledFailure } from "../unhandled-failures.ts";
-import { checkTopic, copyRecord, type EncodedRecord, ownedBytes } from "./encoded-record.ts";
+import { checkTopic, copiedSizeInBytes, copyRecord, type EncodedRecord } from "./encoded-record.ts";
 import { MetadataWaiters } from "./metadata-waiters.ts";
 import type { RecordQueue, WaitingRecord } from "./record-queue.ts";
 
@@ -143,7 +143,7 @@ export class Accumulator {
 
   #waitsNoMore({ record }: WaitingRecord): void {
     this.#waiting--;
-    this.#copiedBytes -= ownedBytes(record);
+    this.#copiedBytes -= copiedSizeInBytes(record);
   }
 
   #fail(delivery: Delivery, error: unknown): void {
@@ -188,7 +188,7 @@ export class Accumulator {
     sentMs: number | undefined,
     enter: (waiting: WaitingRecord) => void,
   ): void {
-    const bytes = ownedBytes(record);
+    const bytes = copiedSizeInBytes(record);
     const copiedBytesMax = copiedShareMax * this.#options.settings.bufferBytes;
     const isFull = this.#waiting >= waitingMax || (this.#waiting > 0 && this.#copiedBytes + bytes > copiedBytesMax);
     if (isFull && this.limitsWaiting) {

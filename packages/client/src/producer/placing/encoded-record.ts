@@ -81,7 +81,7 @@ export function copyRecord(record: EncodedRecord): EncodedRecord {
 }
 
 /** The size of the copies that `copyRecord` makes. Strings are immutable, so they are not copied. */
-export function ownedBytes({ key, value, headers = [] }: EncodedRecord): number {
+export function copiedSizeInBytes({ key, value, headers = [] }: EncodedRecord): number {
   let bytes = bytesIn(key) + bytesIn(value);
   for (const header of headers) bytes += bytesIn(header.value);
   return bytes;

@@ -4,7 +4,7 @@
  */
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
-import type { MessageOf } from "../../connections/api.ts";
+import type { RequestBuilder } from "../../connections/api.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
 
@@ -37,7 +37,7 @@ export interface ProduceOptions {
 export function produceMessage(
   sent: readonly SentBatch[],
   { acks, timeoutMs, transactionalId }: ProduceOptions,
-): MessageOf<Parameters<typeof produceRequest.encode>[2]> {
+): RequestBuilder<Parameters<typeof produceRequest.encode>[2]> {
   const topicData = Array.from(
     Map.groupBy(sent, ({ queue }) => queue.topic),
     ([name, ofTopic]) => ({

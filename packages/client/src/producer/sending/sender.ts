@@ -2,7 +2,7 @@
  * Sends the due batches to the leaders of their partitions.
  *
  * Invariants: a broker has at most five requests of this producer in flight. A broker or partition that does not
- * respond delays no other. Each batch is settled once (`BatchOutcomes`).
+ * respond delays no other. Each batch is settled once (`BatchResponseHandler`).
  */
 import type { Logger, Timer } from "@samsa/env";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
@@ -16,7 +16,7 @@ import type { ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerSettings } from "../producer-options.ts";
 import type { Transactions } from "../transactions/transactions.ts";
 import type { UnhandledFailure } from "../unhandled-failures.ts";
-import { BatchOutcomes } from "./batch-outcomes.ts";
+import { BatchResponseHandler } from "./batch-response-handler.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
 import {
   produceApi,
@@ -61,7 +61,7 @@ interface Pace {
 
 export class Sender {
   readonly #options: SenderOptions;
-  readonly #outcomes: BatchOutcomes;
+  readonly #outcomes: BatchResponseHandler;
   /** The queues with something to send, now or soon, ordered by how long ago they were served. */
   readonly #listed = new Set<PartitionQueue>();
   readonly #paces = new Map<number, Pace>();
@@ -78,7 +78,7 @@ export class Sender {
 
   constructor(options: SenderOptions) {
     this.#options = options;
-    this.#outcomes = new BatchOutcomes({ ...options, findLeaders: () => this.#findLeaders() });
+    this.#outcomes = new BatchResponseHandler({ ...options, findLeaders: () => this.#findLeaders() });
   }
 
   /** Called when the queue has something new. Everything from one turn of the event loop is sent together. */

@@ -17,12 +17,12 @@ export function splitInHalves(batch: ProducerBatch): ProducerBatch[] {
 }
 
 /** Splits the batch so that each record at one of these places has a part of its own. */
-export function isolateRecords(batch: ProducerBatch, indexes: ReadonlySet<number>): ProducerBatch[] {
+export function splitAroundRecords(batch: ProducerBatch, indexes: ReadonlySet<number>): ProducerBatch[] {
   return split(batch, (_part, _bytes, index) => indexes.has(index) || indexes.has(index - 1));
 }
 
 /** Returns batches with the records that have not expired. */
-export function withoutExpired(batch: ProducerBatch): ProducerBatch[] {
+export function withoutExpiredRecords(batch: ProducerBatch): ProducerBatch[] {
   return split(batch, () => false);
 }
 

@@ -13,7 +13,7 @@ import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { type ProduceRequest, produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { ScriptedBroker } from "../../testing/scripted-broker.ts";
-import { type AppendResult, type ArrivedBatch, arrivedBatch, FakePartition } from "./fake-partition.ts";
+import { type AppendResult, FakePartition, parseReceivedBatch, type ReceivedBatch } from "./fake-partition.ts";
 
 /**
  * The fate of a batch. A number is the error code of its refusal; a list has the places of the records that are refused
@@ -28,7 +28,7 @@ export type BatchFault =
   | { readonly storedWithError: number };
 
 /** The fate of a whole request. Meanwhile the broker reads nothing more from the connection. */
-export interface Pace {
+export interface RequestFault {
   /** How long the request stays unread, even if the client has given up waiting. */
   readonly readAfterMs?: number;
   readonly respondAfterMs?: number;
@@ -41,9 +41,9 @@ export class FakeCluster {
   /** Brokers that accept every request and answer none. */
   readonly hanging = new Set<number>();
   /** Called for each batch before it is stored. */
-  fault: (batch: ArrivedBatch) => BatchFault = () => "stored";
+  fault: (batch: ReceivedBatch) => BatchFault = () => "stored";
   /** Called for each request with records. */
-  pace: () => Pace = () => ({});
+  pace: () => RequestFault = () => ({});
   readonly #clock: Clock;
   #producerIds = 0;
 
@@ -134,7 +134,7 @@ export class FakeCluster {
 
   #append(broker: number, partition: FakePartition | undefined, records: Buffer): AppendResult | "lost" {
     if (partition?.leader !== broker) return { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, baseOffset: -1 };
-    const batch = arrivedBatch(partition, records);
+    const batch = parseReceivedBatch(partition, records);
     const fault = this.fault(batch);
     if (fault === "request lost") return "lost";
     if (typeof fault === "number") return { errorCode: fault, baseOffset: -1 };

@@ -5,7 +5,7 @@
 import { errorCode } from "@samsa/protocol";
 import { forEachRecord, recordBatch } from "@samsa/protocol/records";
 
-export interface ArrivedBatch {
+export interface ReceivedBatch {
   readonly topic: string;
   readonly partition: number;
   readonly sizeInBytes: number;
@@ -36,7 +36,7 @@ interface KnownProducer {
 const rememberedBatches = 5;
 const sequences = 2 ** 31;
 
-export function arrivedBatch({ topic, index }: FakePartition, records: Buffer): ArrivedBatch {
+export function parseReceivedBatch({ topic, index }: FakePartition, records: Buffer): ReceivedBatch {
   const values: string[] = [];
   forEachRecord(records, 0, { decompressedBytesMax: 100_000_000 }, ({ value }) => values.push(String(value)));
   return {
@@ -64,7 +64,7 @@ export class FakePartition {
     this.leader = leader;
   }
 
-  append({ producerId, producerEpoch, baseSequence, values }: ArrivedBatch): AppendResult {
+  append({ producerId, producerEpoch, baseSequence, values }: ReceivedBatch): AppendResult {
     const baseOffset = this.log.length;
     if (producerId >= 0) {
       const lastSequence = (baseSequence + values.length - 1) % sequences;

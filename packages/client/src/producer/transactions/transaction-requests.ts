@@ -16,7 +16,7 @@ import { txnOffsetCommitRequest } from "@samsa/protocol/messages/txn-offset-comm
 import { txnOffsetCommitResponse } from "@samsa/protocol/messages/txn-offset-commit-response";
 import type { Cluster, Target } from "../../cluster/cluster.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
-import type { Api, MessageOf } from "../../connections/api.ts";
+import type { Api, RequestBuilder } from "../../connections/api.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { Commit } from "../../offsets/group-identity.ts";
 import { commitError } from "../../offsets/retriable-errors.ts";
@@ -240,7 +240,7 @@ export class TransactionRequests {
     what: string,
     { deadline, check = () => {} }: Partial<RetryOptions> & Pick<RetryOptions, "deadline">,
     api: Api<Request, Response>,
-    messageOf: MessageOf<Request>,
+    messageOf: RequestBuilder<Request>,
   ): Promise<Response> {
     const cluster = this.#cluster;
     return cluster.persist(

@@ -3,11 +3,11 @@ import {
   type Commit,
   type Committable,
   type GroupIdentity,
-  listOfRecords,
   type OffsetToCommit,
+  toRecordList,
 } from "../../offsets/group-identity.ts";
-import { Deliveries, isRecordList } from "../deliveries.ts";
 import type { Delivery } from "../delivery.ts";
+import { isRecordList, MultiRecordSendResult } from "../multi-record-send-result.ts";
 import type { RecordToSend } from "../producer.ts";
 
 export interface TransactionControl {
@@ -47,10 +47,13 @@ export class Transaction<Key, Value> {
    * records are acknowledged.
    */
   send(topic: string, record: RecordToSend<Key, Value>): Delivery;
-  send(topic: string, records: readonly RecordToSend<Key, Value>[]): Deliveries;
-  send(topic: string, records: RecordToSend<Key, Value> | readonly RecordToSend<Key, Value>[]): Delivery | Deliveries {
+  send(topic: string, records: readonly RecordToSend<Key, Value>[]): MultiRecordSendResult;
+  send(
+    topic: string,
+    records: RecordToSend<Key, Value> | readonly RecordToSend<Key, Value>[],
+  ): Delivery | MultiRecordSendResult {
     const send = (record: RecordToSend<Key, Value>) => this.#send(topic, record, this.#control.check);
-    return isRecordList(records) ? new Deliveries(records.map(send)) : send(records);
+    return isRecordList(records) ? new MultiRecordSendResult(records.map(send)) : send(records);
   }
 
   /**
@@ -59,7 +62,7 @@ export class Transaction<Key, Value> {
    */
   commit(records: Committable | readonly Committable[]): Promise<void> {
     return this.#control.during(async () => {
-      const all = listOfRecords("transaction.commit", records);
+      const all = toRecordList("transaction.commit", records);
       for (const [reader, ofReader] of Map.groupBy(all, (record) => record.reader)) {
         const { now, ended } = await reader.leave(ofReader);
         this.#control.whenOver(ended);

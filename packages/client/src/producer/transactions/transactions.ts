@@ -14,7 +14,7 @@ import type { TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerSettings } from "../producer-options.ts";
 import type { TransactionControl } from "./transaction.ts";
-import { TransactionEnds } from "./transaction-ends.ts";
+import { TransactionFinalizer } from "./transaction-finalizer.ts";
 import { type RetryOptions, TransactionRequests } from "./transaction-requests.ts";
 
 export interface TransactionsOptions {
@@ -53,7 +53,7 @@ interface Open {
 export class Transactions {
   readonly #options: TransactionsOptions;
   readonly #requests: TransactionRequests;
-  readonly #ends: TransactionEnds;
+  readonly #ends: TransactionFinalizer;
   /** Identifies the transaction whose function the running code belongs to. */
   readonly #inside = new CallContext<Open>();
   #open: Open | undefined;
@@ -64,7 +64,7 @@ export class Transactions {
     this.#options = options;
     const { cluster, identity, settings } = options;
     this.#requests = new TransactionRequests(cluster, identity, settings.transactionalId ?? "");
-    this.#ends = new TransactionEnds(cluster, settings, this.#requests);
+    this.#ends = new TransactionFinalizer(cluster, settings, this.#requests);
   }
 
   get isOpen(): boolean {

@@ -2,7 +2,7 @@
 import type { ConnectorDescription, Entity, FunctionDescription } from "@samsa/sql/entities";
 import { StartError } from "../../calling/start-error.ts";
 import { describeQuery, describeSource } from "./description.ts";
-import { entityAsList } from "./lists.ts";
+import { formatEntityList } from "./lists.ts";
 import { tableOf } from "./table.ts";
 
 /** Throws `StartError` if the result is a failure. `room`: the width of a line. */
@@ -38,7 +38,7 @@ export function entityText(entity: Entity, room: number): string {
     case "warning_entity":
       return `${entity.message}\n`;
     default: {
-      const list = entityAsList(entity);
+      const list = formatEntityList(entity);
       // ksqlDB's own server has additional result types.
       if (list === undefined) return `${JSON.stringify(entity, undefined, 2)}\n`;
       return list.rows.length === 0 ? `${list.none}\n` : tableOf(list.titles, list.rows, room);

@@ -10,7 +10,7 @@ interface List {
 }
 
 /** Returns undefined if the result is not a list. */
-export function entityAsList(entity: Entity): List | undefined {
+export function formatEntityList(entity: Entity): List | undefined {
   switch (entity["@type"]) {
     case "streams":
     case "tables":

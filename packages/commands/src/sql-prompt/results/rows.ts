@@ -1,11 +1,11 @@
 /** Shows the result of a SELECT: rows in a table as they arrive, or one JSON object per line. */
 import { parseStatements } from "@samsa/sql/statements";
-import { textOfPlain } from "@samsa/values";
+import { printUnquoted } from "@samsa/values";
 import { StartError } from "../../calling/start-error.ts";
 import { linesWithoutControls } from "../../terminal/readable.ts";
 import type { Screen } from "../screen.ts";
 import { fieldOf } from "../sql-service.ts";
-import { type Column, columnGap, columnWidthMin, layoutOf, TableLayout } from "./table.ts";
+import { type Column, columnGap, columnWidthMin, TableLayout, tableLayoutOf } from "./table.ts";
 
 /** The maximum width of each type's values. Strings and nested types share the remaining width. */
 const widthsOfTypes: ReadonlyMap<string, number> = new Map([
@@ -100,7 +100,7 @@ class RowsAsText {
   #begin(): string {
     const rows = this.#waiting.map(cellsOf);
     const { width } = this.#screen;
-    const layout = this.#isPush ? layoutByTypes(this.#columns, width) : layoutOf(this.#columns, rows, width);
+    const layout = this.#isPush ? layoutByTypes(this.#columns, width) : tableLayoutOf(this.#columns, rows, width);
     this.#layout = layout;
     this.#waiting = [];
     return layout.head() + rows.map((cells) => layout.row(cells)).join("");
@@ -109,7 +109,7 @@ class RowsAsText {
 
 function refuseError(message: unknown): void {
   const error = fieldOf(message, "errorMessage") ?? (fieldOf(message, "error_code") === undefined ? null : message);
-  if (error !== null) throw new StartError(textOfPlain(fieldOf(error, "message") ?? error));
+  if (error !== null) throw new StartError(printUnquoted(fieldOf(error, "message") ?? error));
 }
 
 function rowIn(message: unknown): ResultRow | undefined {
@@ -143,7 +143,7 @@ function layoutByTypes(columns: readonly ResultColumn[], room: number): TableLay
 }
 
 function cellsOf({ values, isDeletion }: ResultRow): readonly string[] {
-  return values.map((value) => (isDeletion && value === null ? "deleted" : textOfPlain(value)));
+  return values.map((value) => (isDeletion && value === null ? "deleted" : printUnquoted(value)));
 }
 
 function jsonOf(columns: readonly ResultColumn[], { values, isDeletion }: ResultRow): string {

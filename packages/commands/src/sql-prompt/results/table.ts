@@ -73,7 +73,11 @@ function fit(preferred: readonly number[], room: number): readonly number[] | un
 const numberPattern = /^-?\d+(\.\d+)?$/;
 
 /** For a known set of rows: each column is as wide as its widest cell. */
-export function layoutOf(columns: readonly Column[], rows: readonly (readonly string[])[], room: number): TableLayout {
+export function tableLayoutOf(
+  columns: readonly Column[],
+  rows: readonly (readonly string[])[],
+  room: number,
+): TableLayout {
   const widths = columns.map((_, index) => {
     const cells = rows.map((row) => widthOf(withoutControls(row[index] ?? "")));
     return cells.reduce((widest, each) => Math.max(widest, each), 0);
@@ -87,6 +91,6 @@ export function tableOf(titles: readonly string[], rows: readonly (readonly stri
     title,
     isNumeric: rows.every((cells) => numberPattern.test(cells[index] ?? "")),
   }));
-  const layout = layoutOf(columns, rows, room);
+  const layout = tableLayoutOf(columns, rows, room);
   return layout.head() + rows.map((cells) => layout.row(cells)).join("");
 }

@@ -9,5 +9,5 @@ export async function isCompacted(kafka: Kafka, name: string): Promise<boolean> 
   return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));
 }
 
-export const changedKey = (table: string): string =>
+export const changedKeyMessage = (table: string): string =>
   `The key of ${table} has changed, so copies may have its rows under the old and the new key. Delete its topic and its rows in the sinks, and reset the offsets.`;

@@ -7,7 +7,7 @@ export const schemaField = (name: string, type: Schema["type"], optional: boolea
   field: name,
 });
 
-export const snapshotMarks = [
+export const snapshotFieldValues = [
   "true",
   "first",
   "first_in_data_collection",
@@ -28,7 +28,7 @@ const commonSourceFields: readonly SchemaField[] = [
     optional: true,
     name: "io.debezium.data.Enum",
     version: 1,
-    parameters: { allowed: snapshotMarks.join(",") },
+    parameters: { allowed: snapshotFieldValues.join(",") },
     default: "false",
     field: "snapshot",
   },
@@ -102,6 +102,6 @@ export function envelopeSchema(topic: string, columns: readonly SchemaField[], s
 }
 
 /** `source.columns`. It has the order of the row's JSON object, in which names such as `2024` come first. */
-export function columnTypesText(columns: readonly (readonly [name: string, type: string])[]): string {
+export function formatSourceColumns(columns: readonly (readonly [name: string, type: string])[]): string {
   return Object.values(Object.fromEntries(columns)).join("|");
 }

@@ -2,7 +2,7 @@
 import { RE2JS } from "re2js";
 
 /** The whole name must match, in any case. Throws if an expression is invalid. */
-export function matcherOf(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
+export function tableNameMatcher(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
   const matches = (expressions: readonly string[]) => {
     const patterns = expressions.map((expression) => RE2JS.compile(expression, RE2JS.CASE_INSENSITIVE));
     return (name: string) => patterns.some((pattern) => pattern.matches(name));
@@ -16,7 +16,7 @@ export function keyColumns(text: string): (table: string) => readonly string[] |
   const entries = text.split(";").flatMap((entry) => {
     const [table, columns] = entry.trim().split(":");
     if (!table || !columns) return [];
-    return [{ isMeant: matcherOf([table], []), columns: columns.split(",").map((column) => column.trim()) }];
+    return [{ isMeant: tableNameMatcher([table], []), columns: columns.split(",").map((column) => column.trim()) }];
   });
   return (table) => entries.find(({ isMeant }) => isMeant(table))?.columns;
 }

@@ -3,7 +3,7 @@
  * countries, users add a title above the header, and Excel may have a line `sep=;`.
  */
 import { parse } from "csv-parse/sync";
-import { rowEnds } from "./record-ends.ts";
+import { csvRowEndPositions } from "./record-ends.ts";
 import { withoutByteOrderMark } from "./text-encoding.ts";
 
 export interface CsvLayout {
@@ -51,7 +51,7 @@ export function csvLayoutOf(
   const text = head.slice(offset);
   const delimiter = given ?? declared?.[1] ?? likelyDelimiter(text, isWhole);
   const ends: number[] = [];
-  for (const end of rowEnds(text, delimiter, isWhole)) if (ends.push(end) === rowsSeen) break;
+  for (const end of csvRowEndPositions(text, delimiter, isWhole)) if (ends.push(end) === rowsSeen) break;
   const rows = ends.map((end, index) => {
     const cells = cellsIn(text.slice(ends[index - 1] ?? 0, end), delimiter);
     return { cells, end, filled: cells.filter((cell) => cell !== "").length };
@@ -72,7 +72,7 @@ function likelyDelimiter(text: string, isWhole: boolean): string {
     const counts = new Map<number, number>();
     let start = 0;
     let rows = 0;
-    for (const end of rowEnds(text, delimiter, isWhole)) {
+    for (const end of csvRowEndPositions(text, delimiter, isWhole)) {
       const count = cellsIn(text.slice(start, end), delimiter).length - 1;
       if (count > 0) counts.set(count, (counts.get(count) ?? 0) + 1);
       start = end;

@@ -9,14 +9,14 @@ import {
 import { type CsvLayout, csvLayoutOf } from "./csv-layout.ts";
 import { type FileFormat, formatOf, parseDelimiter } from "./file-formats.ts";
 import type { ListedFile } from "./file-glob.ts";
-import { FileChanged, type FilePosition, FollowedFile, fileStart, type ReadText } from "./followed-file.ts";
-import { seemsComplete } from "./last-line.ts";
-import { type ReadRecords, recordReaders } from "./read-records.ts";
-import { lineEnds, rowEnds } from "./record-ends.ts";
-import { invalidText } from "./text-encoding.ts";
+import { FileChanged, type FilePosition, FollowedFile, fileStart, type TextChunk } from "./followed-file.ts";
+import { isLineLikelyComplete } from "./last-line.ts";
+import { type RecordParser, recordReaders } from "./read-records.ts";
+import { csvRowEndPositions, lineEndPositions } from "./record-ends.ts";
+import { invalidEncodingMessage } from "./text-encoding.ts";
 
 /** After so long without a change, the writer of a file has ended or paused. */
-export const unchangedMsMin = 5000;
+export const fileIdleMsMin = 5000;
 /** The longest record, in chunks of the file. */
 const chunksMax = 64;
 /** When a file has grown, all that was read is compared up to this size; of larger files only the tail. */
@@ -66,7 +66,7 @@ export class FileReader {
   readonly #options: ReadingOptions;
   readonly #context: Context;
   readonly #format: FileFormat;
-  readonly #recordsOf: ReadRecords;
+  readonly #recordsOf: RecordParser;
   #at: FilePosition;
   #file: FollowedFile | undefined;
   /** The file when its content was last compared. */
@@ -229,7 +229,7 @@ export class FileReader {
     this.hasGrown ||= this.#size !== undefined && this.#size > 0 && size > this.#size;
     this.#size = size;
     this.#waiting = undefined;
-    const isStill = nowMs - this.#unchangedSinceMs >= unchangedMsMin;
+    const isStill = nowMs - this.#unchangedSinceMs >= fileIdleMsMin;
     try {
       if (this.position < size) yield* this.#read(file, path, size, isStill);
     } catch (error) {
@@ -278,7 +278,7 @@ export class FileReader {
     const line = { text, records, layout, format: this.#format, filename: this.filename, hasGrown: this.hasGrown };
     if (text.endsWith("\r") && layout === undefined) return false;
     const unchangedMs = this.#context.clock.monotonicMs() - this.#unchangedSinceMs;
-    if (seemsComplete(line) || (!this.hasGrown && unchangedMs >= staticLogMsMin)) return false;
+    if (isLineLikelyComplete(line) || (!this.hasGrown && unchangedMs >= staticLogMsMin)) return false;
     this.#waiting = `The last line of ${this.filename} has no line break yet, and the source waits for it. With last.line=read it is read as it is.`;
     return true;
   }
@@ -290,19 +290,20 @@ export class FileReader {
     const isWhole = mayEnd && head.isAtEnd;
     const layout = csvLayoutOf(head.text, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader });
     if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
-    if (!head.text.slice(0, layout.start).isWellFormed()) throw new ConfigurationRefused(invalidText(path, 0, head));
+    if (!head.text.slice(0, layout.start).isWellFormed())
+      throw new ConfigurationRefused(invalidEncodingMessage(path, 0, head));
     const start = head.after(layout.start);
     if (start.position > this.position) this.#at = start;
     return layout;
   }
 
-  async #text(file: FollowedFile, path: string, from: FilePosition, chunks: number): Promise<ReadText> {
+  async #text(file: FollowedFile, path: string, from: FilePosition, chunks: number): Promise<TextChunk> {
     const read = await file.text(from, this.#options.encoding, chunks);
     if (this.#options.isOneOfSeveral || read.text.isWellFormed()) return read;
-    throw new ConfigurationRefused(invalidText(path, from.position, read));
+    throw new ConfigurationRefused(invalidEncodingMessage(path, from.position, read));
   }
 
-  #recordsIn(read: ReadText, ends: readonly number[], layout: CsvLayout | undefined, path: string): SourceRecord[] {
+  #recordsIn(read: TextChunk, ends: readonly number[], layout: CsvLayout | undefined, path: string): SourceRecord[] {
     // The line break of a line that was read without it makes no empty record.
     const start = read.isInLine ? (/^(?:\r\n|\r|\n)/.exec(read.text)?.[0].length ?? 0) : 0;
     const taken = read.text.slice(start, ends.at(-1));
@@ -311,7 +312,7 @@ export class FileReader {
       const from = ends[index - 1] ?? start;
       const text = read.text.slice(from, end);
       if (text.isWellFormed()) return this.#recordsOf(text, layout);
-      const refused = invalidText(path, read.after(from).position, { text, label: read.label });
+      const refused = invalidEncodingMessage(path, read.after(from).position, { text, label: read.label });
       return [{ value: { value: text.toWellFormed() }, refused }];
     });
   }
@@ -319,7 +320,7 @@ export class FileReader {
 
 function endsIn(text: string, layout: CsvLayout | undefined, countMax: number): number[] {
   const ends: number[] = [];
-  for (const end of layout === undefined ? lineEnds(text) : rowEnds(text, layout.delimiter, false))
+  for (const end of layout === undefined ? lineEndPositions(text) : csvRowEndPositions(text, layout.delimiter, false))
     if (ends.push(end) === countMax) break;
   return ends;
 }

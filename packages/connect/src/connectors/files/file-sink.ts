@@ -1,6 +1,6 @@
 /** Topics into files: lines of text, JSON Lines and CSV. Records are appended. */
 import { type File, type FileSystem, messageOf } from "@samsa/env";
-import { fieldOf, isPlainObject, isUtf8, Misfit, type PlainObject, printJson, textOfPlain } from "@samsa/values";
+import { fieldOf, isPlainObject, isUtf8, Misfit, type PlainObject, printJson, printUnquoted } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
 import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.ts";
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
@@ -10,7 +10,7 @@ import { type CsvLayout, csvLayoutOf } from "./csv-layout.ts";
 import { delimiterError, type FileFormat, fileFormats, formatOf, parseDelimiter } from "./file-formats.ts";
 import { chunkBytes } from "./followed-file.ts";
 import { escapeCsvFormula, unescapeCsvFormula } from "./safe-cell.ts";
-import { decodeText, encodingOf, invalidText } from "./text-encoding.ts";
+import { decodeText, encodingOf, invalidEncodingMessage } from "./text-encoding.ts";
 
 /** A CSV file that begins with the same bytes as before has the same header. */
 const comparedBytes = 4096;
@@ -106,7 +106,7 @@ function headOf(file: File, size: number): Buffer {
 function layoutIn(file: File, delimiter: string | undefined): Header | undefined {
   const bytes = headOf(file, chunkBytes);
   const head = decodeText(bytes, encodingOf(bytes));
-  if (!head.text.isWellFormed()) throw new ConfigurationRefused(invalidText(file.path, 0, head));
+  if (!head.text.isWellFormed()) throw new ConfigurationRefused(invalidEncodingMessage(file.path, 0, head));
   const layout = csvLayoutOf(head.text, { isWhole: true, delimiter, hasHeader: true });
   return layout && { delimiter: layout.delimiter, columns: layout.columns.map(unescapeCsvFormula) };
 }
@@ -153,5 +153,5 @@ function cellOf(record: SinkRecord, name: string): string {
     throw new RecordRefused(record, new Misfit(value, "is not UTF-8, which a CSV file needs", name).message);
   if (Buffer.isBuffer(value)) return escapeCsvFormula(value.toString());
   const fieldSchema = schema?.fields?.find(({ field }) => field === name);
-  return textOfPlain(typeof value === "object" ? toJsonValue(fieldSchema, value, "NUMERIC") : value);
+  return printUnquoted(typeof value === "object" ? toJsonValue(fieldSchema, value, "NUMERIC") : value);
 }

@@ -19,7 +19,7 @@ export interface FilePosition {
 
 export const fileStart: FilePosition = { position: 0, checksum: 0 };
 
-export interface ReadText extends DecodedText {
+export interface TextChunk extends DecodedText {
   /** Whether the text reaches to the end of the file. */
   readonly isAtEnd: boolean;
   /** Whether the text begins in the middle of a line. */
@@ -65,7 +65,7 @@ export class FollowedFile {
   }
 
   /** Returns at most `chunks` chunks of text. Throws FileChanged if the bytes before the position have changed. */
-  async text(from: FilePosition, label: string, chunks = 1): Promise<ReadText> {
+  async text(from: FilePosition, label: string, chunks = 1): Promise<TextChunk> {
     const encoding = encodingNamed(label) ?? encodingOf(await this.head(4));
     // One read has the tail and the text, so both are of the same content.
     const before = Math.min(from.position, tailBytes);

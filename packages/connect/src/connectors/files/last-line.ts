@@ -5,7 +5,7 @@ import type { FileFormat } from "./file-formats.ts";
 
 export const lastLineSettings = ["auto", "wait", "read"] as const;
 
-export interface LastLine {
+export interface UnterminatedLine {
   readonly text: string;
   readonly records: readonly SourceRecord[];
   readonly layout: CsvLayout | undefined;
@@ -16,7 +16,7 @@ export interface LastLine {
 }
 
 /** For `last.line=auto`: whether the line is a record, although more of it may follow. */
-export function seemsComplete({ text, records, layout, format, filename, hasGrown }: LastLine): boolean {
+export function isLineLikelyComplete({ text, records, layout, format, filename, hasGrown }: UnterminatedLine): boolean {
   if (!hasGrown && !/\.log$/i.test(filename)) return true;
   if (format === "lines" || records.some(({ refused }) => refused !== undefined)) return false;
   if (layout === undefined) return !/\d$/.test(text);

@@ -6,13 +6,13 @@ import type { Schema, SourceRecord } from "../../connector/index.ts";
 import { withKey } from "../record-key.ts";
 import { type CsvLayout, parseCsvRows } from "./csv-layout.ts";
 import type { FileFormat } from "./file-formats.ts";
-import { rowEnds } from "./record-ends.ts";
+import { csvRowEndPositions } from "./record-ends.ts";
 import { withoutByteOrderMark } from "./text-encoding.ts";
 
 const text: Schema = { type: "string", optional: false };
 
 /** `layout`: undefined unless the file is CSV. */
-export type ReadRecords = (taken: string, layout: CsvLayout | undefined) => SourceRecord[];
+export type RecordParser = (taken: string, layout: CsvLayout | undefined) => SourceRecord[];
 
 function linesIn(taken: string): string[] {
   const lines = withoutByteOrderMark(taken).split(/\r\n|\r|\n/);
@@ -22,7 +22,7 @@ function linesIn(taken: string): string[] {
 }
 
 /** `key`: the column or field that becomes the key. */
-export const recordReaders: Readonly<Record<FileFormat, (key: string) => ReadRecords>> = {
+export const recordReaders: Readonly<Record<FileFormat, (key: string) => RecordParser>> = {
   lines: () => (taken) => linesIn(taken).map((line) => ({ value: { schema: text, value: line } })),
   json: (key) => (taken) =>
     linesIn(taken)
@@ -37,7 +37,7 @@ function csvRecords(taken: string, layout: CsvLayout, key: string): SourceRecord
   try {
     rows = parseCsvRows(taken, delimiter);
   } catch {
-    const ends = [...rowEnds(taken, delimiter, true)];
+    const ends = [...csvRowEndPositions(taken, delimiter, true)];
     const [only, ...others] = ends.map((end, index) => taken.slice(ends[index - 1] ?? 0, end));
     if (only !== undefined && others.length > 0)
       return [only, ...others].flatMap((row) => csvRecords(row, layout, key));

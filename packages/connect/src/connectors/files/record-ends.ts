@@ -10,7 +10,7 @@ function afterBreak(text: string, at: number, isWhole: boolean): number | undefi
 const lineBreak = /[\r\n]/g;
 
 /** Yields the position after each line break. */
-export function* lineEnds(text: string): Generator<number> {
+export function* lineEndPositions(text: string): Generator<number> {
   lineBreak.lastIndex = 0;
   for (let found = lineBreak.exec(text); found !== null; found = lineBreak.exec(text)) {
     const end = afterBreak(text, found.index, false);
@@ -24,7 +24,7 @@ export function* lineEnds(text: string): Generator<number> {
  * The same for the rows of a CSV file. Only at the start of a cell do quotes enclose it. `isWhole`: the text is the rest
  * of its file, whose last row needs no line break.
  */
-export function* rowEnds(text: string, delimiter: string, isWhole: boolean): Generator<number> {
+export function* csvRowEndPositions(text: string, delimiter: string, isWhole: boolean): Generator<number> {
   let isQuoted = false;
   let isCellStart = true;
   let rowStart = 0;

@@ -13,7 +13,7 @@ export type HttpFormat = "value" | "record";
 const json = "application/json";
 
 /** Returns groups with one partition each, in order, so that two offsets name all of a request's records. */
-export function requestsOf(records: readonly SinkRecord[], sizeMax: number): SinkRecord[][] {
+export function groupRecordsIntoRequests(records: readonly SinkRecord[], sizeMax: number): SinkRecord[][] {
   const partitions = Map.groupBy(records, ({ originalTopic, partition }) => `${partition} ${originalTopic}`);
   return Array.from(partitions.values()).flatMap((each) =>
     Array.from({ length: Math.ceil(each.length / sizeMax) }, (_, at) => each.slice(at * sizeMax, (at + 1) * sizeMax)),
@@ -32,7 +32,7 @@ export function idempotencyKey(records: readonly SinkRecord[]): string {
   return [first.originalTopic, first.partition, offsets, ...(first.topicId === "" ? [] : [first.topicId])].join("/");
 }
 
-export function contentOf(records: readonly SinkRecord[], format: HttpFormat, isBatch: boolean): HttpContent {
+export function requestBodyOf(records: readonly SinkRecord[], format: HttpFormat, isBatch: boolean): HttpContent {
   const [first] = records;
   if (isBatch || first === undefined) {
     const items = records.map((record) => jsonOf(record, format));

@@ -5,10 +5,10 @@
  * recognize it.
  */
 import type { HttpRequest, HttpStream } from "@samsa/env";
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { type HttpEndpoint, httpEndpointOf, httpUrlError, requestTimeoutMs } from "./http-endpoint.ts";
-import { contentOf, type HttpFormat, idempotencyKey, requestsOf } from "./http-requests.ts";
+import { groupRecordsIntoRequests, type HttpFormat, idempotencyKey, requestBodyOf } from "./http-requests.ts";
 
 const definitions = {
   url: {
@@ -83,7 +83,7 @@ export const httpSink = sink({
     return {
       async write(records) {
         const unsent = records.filter((record) => !sent.has(record));
-        for (const request of requestsOf(unsent, config["batch.size"])) {
+        for (const request of groupRecordsIntoRequests(unsent, config["batch.size"])) {
           await service.send(request);
           for (const record of request) sent.add(record);
         }
@@ -148,7 +148,7 @@ class HttpService {
   #requestOf(records: readonly SinkRecord[]): Content {
     const { config } = this.#context;
     const { authorization } = this.#target;
-    const { body, type } = contentOf(records, config.format.toLowerCase() as HttpFormat, config["batch.size"] > 1);
+    const { body, type } = requestBodyOf(records, config.format.toLowerCase() as HttpFormat, config["batch.size"] > 1);
     const headers = new Headers({ "content-type": type, ...(authorization === undefined ? {} : { authorization }) });
     for (const [name, value] of headersIn(config.headers)) headers.set(name, value);
     headers.set("idempotency-key", idempotencyKey(records));
@@ -176,7 +176,7 @@ class HttpService {
       return { error: new Error(reason), retryAfterMs: retryAfterMsIn(headers, clock.nowMs()) };
     } catch (error) {
       if (RecordRefused.is(error)) throw error;
-      return { error: new Error(`${url.host} cannot be reached: ${reasonOf(error)}`, { cause: error }) };
+      return { error: new Error(`${url.host} cannot be reached: ${messageWithCauses(error)}`, { cause: error }) };
     } finally {
       timer.cancel();
     }

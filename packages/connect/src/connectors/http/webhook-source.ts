@@ -6,7 +6,7 @@
  */
 
 import { parseLosslessJson } from "@samsa/values";
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import { type Header, type Schema, type SourceRecord, source } from "../../connector/index.ts";
 import { withKey } from "../record-key.ts";
 import { type WebhookRequest, type WebhookRules, WebhookServer } from "./webhook-server.ts";
@@ -86,7 +86,7 @@ export const webhookSource = source({
       allowedAddress(config.port);
       return [];
     } catch (error) {
-      return [{ setting: "port", message: reasonOf(error) }];
+      return [{ setting: "port", message: messageWithCauses(error) }];
     }
   },
   async *read({ config, offset, signal, allowedAddress, onCommitted }) {
@@ -139,7 +139,7 @@ function recordOf(request: WebhookRequest, { format, key, headers: names }: Reco
     if (format === "text") return { ...common, value: { schema: text, value: content } };
     return withKey({ ...common, value: { value: parseLosslessJson(content) } }, key);
   } catch (error) {
-    const refused = `The body is not ${format === "json" ? "JSON" : "UTF-8"}: ${reasonOf(error)}`;
+    const refused = `The body is not ${format === "json" ? "JSON" : "UTF-8"}: ${messageWithCauses(error)}`;
     return { ...common, value: { schema: bytes, value: body }, refused };
   }
 }

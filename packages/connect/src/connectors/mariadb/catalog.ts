@@ -11,13 +11,13 @@ import type { Column } from "./table-shape.ts";
 export type ColumnRoles = Readonly<Record<string, "uuid" | "end" | "hidden end" | "hidden" | "history">>;
 
 /** The period columns count as ordinary ones, so history rows are written, and the end is part of the key. */
-export function withHistory(roles: ColumnRoles): ColumnRoles {
+export function versionedTableRoles(roles: ColumnRoles): ColumnRoles {
   return Object.fromEntries(Object.entries(roles).map(([name, role]) => [name, role === "uuid" ? role : "history"]));
 }
 
 /** A table that is written with its history stays so, because its key would change. */
-export function currentRoles(listed: ColumnRoles, stored: ColumnRoles = {}): ColumnRoles {
-  return Object.values(stored).includes("history") ? withHistory(listed) : listed;
+export function currentColumnRoles(listed: ColumnRoles, stored: ColumnRoles = {}): ColumnRoles {
+  return Object.values(stored).includes("history") ? versionedTableRoles(listed) : listed;
 }
 
 export interface CatalogTable extends TableName {
@@ -96,7 +96,7 @@ function labelsIn(type: string): readonly string[] {
 }
 
 /** Whether a statement that writes to this name can change other tables, too. */
-export async function writesElsewhere(server: Database, { database, table }: TableName): Promise<boolean> {
+export async function mayWriteOtherTables(server: Database, { database, table }: TableName): Promise<boolean> {
   const found = await server.query(
     `SELECT 1 FROM information_schema.TABLES WHERE ${ofTable} AND TABLE_TYPE = 'VIEW' UNION ALL
       SELECT 1 FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ?`,

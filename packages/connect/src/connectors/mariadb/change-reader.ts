@@ -8,20 +8,20 @@ import { ConfigurationRefused } from "../../connector/index.ts";
 import type { CommittedTransactions, TransactionEvent } from "./binlog/committed-transactions.ts";
 import { unknownEvent } from "./binlog/event-groups.ts";
 import type { Statement, TableName } from "./binlog/statements.ts";
-import type { LoggedTable } from "./binlog/table-map.ts";
+import type { BinlogTable } from "./binlog/table-map.ts";
 import { fullName, readColumns } from "./catalog.ts";
-import type { Origin } from "./change-records.ts";
-import { shapeOfLogged } from "./logged-shapes.ts";
-import { LoggedWrites } from "./logged-writes.ts";
+import type { ChangeOrigin } from "./change-records.ts";
+import { layoutOfBinlogTable } from "./logged-shapes.ts";
+import { StatementWriteDetector } from "./logged-writes.ts";
 import { type BinlogPosition, isAtOrAfter, isSamePosition, resetOffsetsHint } from "./position.ts";
-import type { Batches, Reading } from "./reading.ts";
+import type { SourceBatches, SourceRun } from "./reading.ts";
 import { takesSnapshots } from "./settings.ts";
-import { shapeOfTable, type TableShape } from "./table-shape.ts";
+import { mappingOfTable, type TableMapping } from "./table-shape.ts";
 
 /** While no table that is read changes, the position is committed so often, so that it does not become too old. */
 const idleCommitMs = 10_000;
 
-export interface Server {
+export interface SourceServerInfo {
   readonly id: number;
   /** With lower_case_table_names=1, statements can spell a name in another case. */
   readonly hasLowerCaseNames: boolean;
@@ -30,31 +30,31 @@ export interface Server {
 export class ChangeReader {
   /** Tables were dropped, renamed or granted since this was reset. */
   haveTablesChanged = false;
-  readonly #reading: Reading;
+  readonly #reading: SourceRun;
   readonly #transactions: CommittedTransactions;
-  readonly #server: Server;
-  readonly #writes: LoggedWrites;
+  readonly #server: SourceServerInfo;
+  readonly #writes: StatementWriteDetector;
   /** Null for tables that are not read. */
-  readonly #shapes = new WeakMap<LoggedTable, TableShape | null>();
+  readonly #shapes = new WeakMap<BinlogTable, TableMapping | null>();
   readonly #created = new Set<string>();
   #yieldedMs: number;
 
-  constructor(reading: Reading, transactions: CommittedTransactions, server: Server) {
+  constructor(reading: SourceRun, transactions: CommittedTransactions, server: SourceServerInfo) {
     this.#reading = reading;
     this.#transactions = transactions;
     this.#server = server;
-    this.#writes = new LoggedWrites(reading);
+    this.#writes = new StatementWriteDetector(reading);
     this.#yieldedMs = reading.context.clock.monotonicMs();
   }
 
   /** Ends when the tables have changed. */
-  async *follow(): Batches {
+  async *follow(): SourceBatches {
     while (!this.haveTablesChanged) yield* this.#step();
     yield this.#reading.batch();
   }
 
   /** Ends exactly at the position, which is one of this server. Returns the tables that were created on the way. */
-  async *catchUp(end: BinlogPosition): Batches<ReadonlySet<string>> {
+  async *catchUp(end: BinlogPosition): SourceBatches<ReadonlySet<string>> {
     const reading = this.#reading;
     this.#created.clear();
     while (!isSamePosition(reading.position, end)) {
@@ -65,7 +65,7 @@ export class ChangeReader {
     return this.#created;
   }
 
-  async *#step(): Batches {
+  async *#step(): SourceBatches {
     const reading = this.#reading;
     const { clock } = reading.context;
     const events = await this.#transactions.next();
@@ -80,7 +80,7 @@ export class ChangeReader {
     yield reading.batch();
   }
 
-  async *#transaction(events: AsyncIterable<TransactionEvent>): Batches {
+  async *#transaction(events: AsyncIterable<TransactionEvent>): SourceBatches {
     const reading = this.#reading;
     const { events: firstEvent = 0 } = reading.position;
     let toSkip = reading.position.rows;
@@ -110,14 +110,14 @@ export class ChangeReader {
   }
 
   /** Changes before a snapshot are only written with a key, so that rows of an earlier attempt get their deletions. */
-  #isInSnapshot(shape: TableShape): boolean {
+  #isInSnapshot(shape: TableMapping): boolean {
     return shape.keySchema === undefined && this.#reading.position.unfinished.includes(fullName(shape));
   }
 
-  async *#shapeOf(table: LoggedTable): Batches<TableShape | null> {
+  async *#shapeOf(table: BinlogTable): SourceBatches<TableMapping | null> {
     const known = this.#shapes.get(table);
     if (known !== undefined) return known;
-    const shape = this.#reading.isRead(table) ? await shapeOfLogged(this.#reading, table) : null;
+    const shape = this.#reading.isRead(table) ? await layoutOfBinlogTable(this.#reading, table) : null;
     this.#shapes.set(table, shape);
     if (shape === null) return null;
     if (!this.#isInSnapshot(shape)) this.#reading.noteKey(shape);
@@ -125,11 +125,11 @@ export class ChangeReader {
     return shape;
   }
 
-  #originOf({ event, gtid, file, pos }: TransactionEvent, row: number): Origin {
+  #originOf({ event, gtid, file, pos }: TransactionEvent, row: number): ChangeOrigin {
     return { snapshot: "false", timestampMs: event.timestampMs, serverId: this.#server.id, gtid, file, pos, row };
   }
 
-  async *#statement(statement: Statement, at: TransactionEvent): Batches {
+  async *#statement(statement: Statement, at: TransactionEvent): SourceBatches {
     const reading = this.#reading;
     switch (statement.type) {
       case "harmless":
@@ -259,7 +259,7 @@ export class ChangeReader {
       );
     const columns = await readColumns(reading.database, table);
     const settings = { ...reading.shapeSettings, keyColumnsOf: () => [] };
-    reading.records.addTruncate(shapeOfTable(table, columns, {}, settings), this.#originOf(at, 0));
+    reading.records.addTruncate(mappingOfTable(table, columns, {}, settings), this.#originOf(at, 0));
   }
 
   async #requireUnread(tables: readonly TableName[], at: TransactionEvent): Promise<void> {

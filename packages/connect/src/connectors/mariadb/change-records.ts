@@ -1,8 +1,8 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
 import type { SourceRecord } from "../../connector/index.ts";
 import { valueBytes } from "../../connector/value-bytes.ts";
-import type { snapshotMarks } from "../debezium/envelope-schema.ts";
-import type { TableShape } from "./table-shape.ts";
+import type { snapshotFieldValues } from "../debezium/envelope-schema.ts";
+import type { TableMapping } from "./table-shape.ts";
 
 export interface RecordSettings {
   /** The connector's version. */
@@ -15,8 +15,8 @@ export interface RecordSettings {
   addDifference(text: string): void;
 }
 
-export interface Origin {
-  readonly snapshot: (typeof snapshotMarks)[number];
+export interface ChangeOrigin {
+  readonly snapshot: (typeof snapshotFieldValues)[number];
   readonly timestampMs: number;
   readonly serverId: number;
   readonly gtid: string | null;
@@ -54,7 +54,7 @@ export class ChangeRecords {
     return records;
   }
 
-  add(shape: TableShape, before: Row | null, after: Row | null, origin: Origin): void {
+  add(shape: TableMapping, before: Row | null, after: Row | null, origin: ChangeOrigin): void {
     const old = written(shape, before, this.#settings);
     const row = written(shape, after, this.#settings);
     const operation = old === null ? "c" : row === null ? "d" : "u";
@@ -64,12 +64,12 @@ export class ChangeRecords {
   }
 
   /** Tells sinks to delete all earlier rows of the table. */
-  addTruncate(shape: TableShape, origin: Origin): void {
+  addTruncate(shape: TableMapping, origin: ChangeOrigin): void {
     this.#records.push({ ...this.#record(shape, "t", null, null, origin), key: undefined, isOrdered: true });
   }
 
   /** One record, or two for a deletion, or three for an update that changes the key. */
-  #of(shape: TableShape, old: Row | null, row: Row | null, origin: Origin): SourceRecord[] {
+  #of(shape: TableMapping, old: Row | null, row: Row | null, origin: ChangeOrigin): SourceRecord[] {
     if (row === null) return old === null ? [] : this.#deletion(shape, old, origin);
     if (old === null) return [this.#record(shape, origin.snapshot === "false" ? "c" : "r", null, row, origin)];
     if (keyText(shape, old) === keyText(shape, row)) return [this.#record(shape, "u", old, row, origin)];
@@ -80,14 +80,14 @@ export class ChangeRecords {
     ];
   }
 
-  #deletion(shape: TableShape, before: Row, origin: Origin): SourceRecord[] {
+  #deletion(shape: TableMapping, before: Row, origin: ChangeOrigin): SourceRecord[] {
     const deletion = this.#record(shape, "d", before, null, origin);
     // Without a key, compaction could not use a tombstone.
     if (!this.#settings.hasTombstones || deletion.key === undefined) return [deletion];
     return [deletion, { ...deletion, value: { value: null } }];
   }
 
-  #record(shape: TableShape, op: string, before: Row | null, after: Row | null, origin: Origin): SourceRecord {
+  #record(shape: TableMapping, op: string, before: Row | null, after: Row | null, origin: ChangeOrigin): SourceRecord {
     const nowMs = this.#nowMs();
     const { version, prefix } = this.#settings;
     const { timestampMs, serverId, ...location } = origin;
@@ -113,7 +113,7 @@ const openEnds: ReadonlySet<unknown> = new Set(["2038-01-19 03:14:07.999999", "2
 
 /** Returns null for the history rows of a system-versioned table. There, a deletion is an update that ends the period. */
 function written(
-  { database, table, columns, periodEnd }: TableShape,
+  { database, table, columns, periodEnd }: TableMapping,
   row: Row | null,
   settings: RecordSettings,
 ): Row | null {
@@ -130,14 +130,14 @@ function written(
   );
 }
 
-function keyOf({ keySchema }: TableShape, row: Row): { schema: TableShape["keySchema"]; value: Row } {
+function keyOf({ keySchema }: TableMapping, row: Row): { schema: TableMapping["keySchema"]; value: Row } {
   return {
     schema: keySchema,
     value: Object.fromEntries((keySchema?.fields ?? []).map(({ field }) => [field, row[field]])),
   };
 }
 
-function keyText(shape: TableShape, row: Row): string {
+function keyText(shape: TableMapping, row: Row): string {
   return JSON.stringify(
     Object.values(keyOf(shape, row).value).map((value) =>
       Buffer.isBuffer(value) ? value.toString("hex") : String(value),

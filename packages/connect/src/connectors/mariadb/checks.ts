@@ -2,7 +2,7 @@
 import type { SettingError } from "../../connector/index.ts";
 import { fullName, readTables } from "./catalog.ts";
 import type { Database } from "./database.ts";
-import { addressOf, isTableRead, type MariadbSettings, takesSnapshots } from "./settings.ts";
+import { addressOf, isTableCaptured, type MariadbSettings, takesSnapshots } from "./settings.ts";
 
 /** The check has a time limit. The snapshot checks each table again. */
 const checkedTablesMax = 200;
@@ -41,7 +41,7 @@ async function serverErrors(server: Database, config: MariadbSettings): Promise<
 async function tableErrors(server: Database, config: MariadbSettings): Promise<readonly SettingError[]> {
   const { database } = addressOf(config);
   const setting = config.url === undefined ? "database.user" : "url";
-  const isRead = isTableRead(config);
+  const isRead = isTableCaptured(config);
   const tables = (await readTables(server)).filter((table) => isRead(table));
   const errors: SettingError[] = [];
   const user = await userOf(server);

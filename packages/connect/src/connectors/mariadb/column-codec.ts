@@ -16,7 +16,7 @@ export interface ColumnCodec {
   differenceOf?(read: unknown): string | undefined;
 }
 
-export type Modes = ValueModes & { readonly "bigint.unsigned.handling.mode": "long" | "precise" };
+export type MariadbValueModes = ValueModes & { readonly "bigint.unsigned.handling.mode": "long" | "precise" };
 
 export interface ColumnType {
   /** As `SHOW COLUMNS` has it, such as `int(10) unsigned`. */
@@ -38,7 +38,11 @@ const integer = (type: "int8" | "int16" | "int32", sqlType: string): ColumnCodec
 });
 
 /** Returns undefined for types that are left out, such as geometry. */
-export function columnCodec({ text, labels }: ColumnType, modes: Modes, isNullable = true): ColumnCodec | undefined {
+export function columnCodec(
+  { text, labels }: ColumnType,
+  modes: MariadbValueModes,
+  isNullable = true,
+): ColumnCodec | undefined {
   const [, base = "", parameters = "", attributes = ""] = /^(\w+)(?:\((.*?)\))?(.*)$/s.exec(text.toLowerCase()) ?? [];
   const [length = 0, scale = 0] = parameters.split(",").map(Number);
   const isUnsigned = attributes.includes("unsigned");
@@ -114,7 +118,7 @@ const longCodec: ColumnCodec = {
   read: (value) => integerOf(BigInt(String(value))),
 };
 
-function unsignedCodec(modes: Modes): ColumnCodec {
+function unsignedCodec(modes: MariadbValueModes): ColumnCodec {
   // Twenty digits without a fraction.
   if (modes["bigint.unsigned.handling.mode"] === "precise")
     return ofText(numericCodec((20 << 16) + 4, modes), "numeric(20,0)");
@@ -166,7 +170,7 @@ function bitCodec(length: number): ColumnCodec {
 }
 
 /** `length`: that of columns with a fixed one, whose last zeros are not in the binlog. */
-function bytesCodec(modes: Modes, length: number): ColumnCodec {
+function bytesCodec(modes: MariadbValueModes, length: number): ColumnCodec {
   const codec = byteaCodec(modes);
   return {
     schema: codec.schema,

@@ -4,30 +4,30 @@
  * Invariant: the position never jumps. Before the rows of a later snapshot are written, the binlog is read up to it.
  */
 import { ConfigurationRefused, type SourceBatch } from "../../connector/index.ts";
-import { checkedIdentity } from "./binlog/binlog-identity.ts";
+import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
 import { BinlogStream } from "./binlog/binlog-stream.ts";
 import { CommittedTransactions } from "./binlog/committed-transactions.ts";
-import type { OpenStream } from "./binlog/event-groups.ts";
+import type { BinlogStreamOpener } from "./binlog/event-groups.ts";
 import {
   type CatalogTable,
-  currentRoles,
+  currentColumnRoles,
   fullName,
   readCascadingTables,
   readCharacterSets,
   readTables,
-  withHistory,
+  versionedTableRoles,
 } from "./catalog.ts";
 import { ChangeReader } from "./change-reader.ts";
 import type { Database } from "./database.ts";
 import {
   type BinlogPosition,
+  initialPosition,
   isAhead,
   isSamePosition,
   positionOf,
   type StoredPosition,
-  startingAt,
 } from "./position.ts";
-import { type Batches, type Context, prefixOf, Reading } from "./reading.ts";
+import { type MariadbSourceContext, type SourceBatches, SourceRun, topicPrefixOf } from "./reading.ts";
 import { addressOf, takesSnapshots } from "./settings.ts";
 import { writeSnapshot } from "./snapshot.ts";
 
@@ -37,15 +37,15 @@ const pollMs = 100;
 const snapshotAttemptsMax = 50;
 
 /** `version`: the connector's, for the records. */
-export async function* readDatabase(context: Context, database: Database, version: string): Batches {
-  const stored = positionOf(context.offsetOf({ server: prefixOf(context) }));
+export async function* readDatabase(context: MariadbSourceContext, database: Database, version: string): SourceBatches {
+  const stored = positionOf(context.offsetOf({ server: topicPrefixOf(context) }));
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   if (isSnapshotOnly && stored?.isInSnapshot === false) return;
-  const reading = new Reading(
+  const reading = new SourceRun(
     context,
     database,
     version,
-    stored?.position ?? startingAt(await database.beginSnapshot()),
+    stored?.position ?? initialPosition(await database.beginSnapshot()),
   );
   if (context.config["include.schema.changes"]) reading.warn("DDL statements get no topic of their own.");
   const cascades = await cascadeProblems(reading);
@@ -63,7 +63,7 @@ export async function* readDatabase(context: Context, database: Database, versio
 const noTables =
   "No table matches the lists yet on which the user has SELECT. The entries of table.include.list are DATABASE.TABLE.";
 
-async function* readRowsAndChanges(reading: Reading, stored: StoredPosition | undefined): Batches {
+async function* readRowsAndChanges(reading: SourceRun, stored: StoredPosition | undefined): SourceBatches {
   const { database, context } = reading;
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   const open = await streamOpener(reading);
@@ -71,7 +71,7 @@ async function* readRowsAndChanges(reading: Reading, stored: StoredPosition | un
   const checkBinlog = async (): Promise<void> => {
     // Without changes, the user may lack the privilege to read the binlog.
     if (isSnapshotOnly) return;
-    const identity = await checkedIdentity(database, open, reading.position.identity, (text) =>
+    const identity = await verifyBinlogIdentity(database, open, reading.position.identity, (text) =>
       reading.status.addDifference(text),
     );
     reading.position = { ...reading.position, identity };
@@ -105,23 +105,24 @@ async function* readRowsAndChanges(reading: Reading, stored: StoredPosition | un
   }
 }
 
-async function listTables({ database, isRead }: Reading): Promise<readonly CatalogTable[]> {
+async function listTables({ database, isRead }: SourceRun): Promise<readonly CatalogTable[]> {
   return (await readTables(database)).filter((table) => isRead(table));
 }
 
 /** Without a list of tables, all current ones count as known, and as begun if the snapshot was interrupted. */
-async function takeOver(reading: Reading, { isForeign, isInSnapshot }: StoredPosition): Promise<void> {
+async function takeOver(reading: SourceRun, { isForeign, isInSnapshot }: StoredPosition): Promise<void> {
   if (!isForeign && reading.hasStoredTables) return;
   const tables = await listTables(reading);
   // Debezium and earlier versions write the history of system-versioned tables, and the keys must not change.
   const { isTakenOver } = reading.position;
-  for (const table of tables) reading.tables.set(fullName(table), isTakenOver ? withHistory(table.roles) : table.roles);
+  for (const table of tables)
+    reading.tables.set(fullName(table), isTakenOver ? versionedTableRoles(table.roles) : table.roles);
   const names = tables.map(fullName);
   if (isForeign && isInSnapshot) reading.position = { ...reading.position, unfinished: names, begun: names };
 }
 
 /** Lists new tables as unfinished, and forgets those that the settings no longer include. */
-function* addTables(reading: Reading, tables: readonly CatalogTable[]): Generator<SourceBatch> {
+function* addTables(reading: SourceRun, tables: readonly CatalogTable[]): Generator<SourceBatch> {
   const names = tables.map(fullName);
   const listed = new Set(reading.position.unfinished);
   const needed = names.filter((name) => listed.has(name) || !reading.tables.has(name));
@@ -137,7 +138,7 @@ function* addTables(reading: Reading, tables: readonly CatalogTable[]): Generato
   }
   for (const table of tables) {
     const stored = reading.tables.get(fullName(table));
-    reading.tables.set(fullName(table), { ...stored, ...currentRoles(table.roles, stored) });
+    reading.tables.set(fullName(table), { ...stored, ...currentColumnRoles(table.roles, stored) });
   }
   yield* reading.storeTables();
 }
@@ -147,10 +148,10 @@ function* addTables(reading: Reading, tables: readonly CatalogTable[]): Generato
  * Returns whether it has closed the stream for that.
  */
 async function* updateTables(
-  reading: Reading,
+  reading: SourceRun,
   changes: ChangeReader,
   transactions: CommittedTransactions,
-): Batches<boolean> {
+): SourceBatches<boolean> {
   changes.haveTablesChanged = false;
   const tables = await listTables(reading);
   yield* addTables(reading, tables);
@@ -174,7 +175,7 @@ async function* updateTables(
 }
 
 /** The binlog has a transaction a moment before snapshots have it. */
-async function beginLaterSnapshot({ database, position, context }: Reading): Promise<BinlogPosition> {
+async function beginLaterSnapshot({ database, position, context }: SourceRun): Promise<BinlogPosition> {
   for (let attempt = 0; attempt < snapshotAttemptsMax; attempt++) {
     const at = await database.beginSnapshot();
     if (!isAhead(position, at) && !(position.rows > 0 && isSamePosition(position, at))) return at;
@@ -183,7 +184,7 @@ async function beginLaterSnapshot({ database, position, context }: Reading): Pro
   throw new Error(`The server does not have the transactions up to ${position.gtids}, which are already read.`);
 }
 
-async function streamOpener({ context, database }: Reading): Promise<OpenStream> {
+async function streamOpener({ context, database }: SourceRun): Promise<BinlogStreamOpener> {
   const { config, name, signal } = context;
   const serverId = config["database.server.id"] ?? serverIdOf(name);
   const options = { address: addressOf(config), serverId, characterSets: await readCharacterSets(database), signal };
@@ -191,7 +192,7 @@ async function streamOpener({ context, database }: Reading): Promise<OpenStream>
 }
 
 /** The worker drops uncommitted batches when a source fails. */
-async function* commit(reading: Reading): Batches {
+async function* commit(reading: SourceRun): SourceBatches {
   const batch = reading.batch();
   let isCommitted = false;
   reading.context.onCommitted((offset) => {
@@ -201,7 +202,7 @@ async function* commit(reading: Reading): Batches {
   while (!isCommitted) await reading.context.sleep(pollMs);
 }
 
-async function cascadeProblems(reading: Reading): Promise<readonly string[]> {
+async function cascadeProblems(reading: SourceRun): Promise<readonly string[]> {
   const cascading = (await readCascadingTables(reading.database)).filter((table) => reading.isRead(table));
   if (cascading.length === 0) return [];
   return [

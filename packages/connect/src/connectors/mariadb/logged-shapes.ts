@@ -1,16 +1,16 @@
 /** The shapes of tables as they were when they were changed. Only the roles of columns come from the catalog. */
 import { ConfigurationRefused } from "../../connector/index.ts";
-import type { LoggedTable } from "./binlog/table-map.ts";
-import { type ColumnRoles, currentRoles, fullName, readColumns, readTables } from "./catalog.ts";
+import type { BinlogTable } from "./binlog/table-map.ts";
+import { type ColumnRoles, currentColumnRoles, fullName, readColumns, readTables } from "./catalog.ts";
 import { resetOffsetsHint } from "./position.ts";
-import type { Reading } from "./reading.ts";
+import type { SourceRun } from "./reading.ts";
 import { takesSnapshots } from "./settings.ts";
-import { type Column, shapeOfTable, type TableShape } from "./table-shape.ts";
+import { type Column, mappingOfTable, type TableMapping } from "./table-shape.ts";
 
 /** A unique index on a long column has such a column, which only the binlog shows. */
 const hashColumn = /^DB_ROW_HASH_\d+$/;
 
-export async function shapeOfLogged(reading: Reading, table: LoggedTable): Promise<TableShape> {
+export async function layoutOfBinlogTable(reading: SourceRun, table: BinlogTable): Promise<TableMapping> {
   const { database, tables, context } = reading;
   const name = fullName(table);
   const { columns } = table;
@@ -24,9 +24,14 @@ export async function shapeOfLogged(reading: Reading, table: LoggedTable): Promi
       reading.status.addDifference(`The user may not read ${name}, so its topic has only changes. Grant SELECT on it.`);
   }
   const stored = tables.get(name) ?? {};
-  const roles = rolesOf(columns, await readColumns(database, table), currentRoles(listed?.roles ?? {}, stored), stored);
+  const roles = rolesOf(
+    columns,
+    await readColumns(database, table),
+    currentColumnRoles(listed?.roles ?? {}, stored),
+    stored,
+  );
   if (tables.has(name)) tables.set(name, { ...tables.get(name), ...roles });
-  return shapeOfTable(table, columns, roles, reading.shapeSettings);
+  return mappingOfTable(table, columns, roles, reading.shapeSettings);
 }
 
 /** `remembered`: from earlier times, for columns and tables that are renamed or dropped by now. */

@@ -3,8 +3,8 @@
  * for their own tables, and other applications may share the server.
  */
 import type { TableName } from "./binlog/statements.ts";
-import { fullName, writesElsewhere } from "./catalog.ts";
-import type { Reading } from "./reading.ts";
+import { fullName, mayWriteOtherTables } from "./catalog.ts";
+import type { SourceRun } from "./reading.ts";
 
 /** `possible`: the statement joins the table with others, or has a view or trigger, so it may not change it. */
 export type StatementEffect =
@@ -13,12 +13,12 @@ export type StatementEffect =
 
 const cachedMax = 10_000;
 
-export class LoggedWrites {
-  readonly #reading: Reading;
+export class StatementWriteDetector {
+  readonly #reading: SourceRun;
   /** Whether a table that is not read is a view or has triggers, by its name. */
   readonly #isIndirect = new Map<string, boolean>();
 
-  constructor(reading: Reading) {
+  constructor(reading: SourceRun) {
     this.#reading = reading;
   }
 
@@ -46,7 +46,7 @@ export class LoggedWrites {
 
   async #writesElsewhere(table: TableName): Promise<boolean> {
     const name = fullName(table);
-    const isIndirect = this.#isIndirect.get(name) ?? (await writesElsewhere(this.#reading.database, table));
+    const isIndirect = this.#isIndirect.get(name) ?? (await mayWriteOtherTables(this.#reading.database, table));
     if (this.#isIndirect.size === cachedMax) this.clear();
     this.#isIndirect.set(name, isIndirect);
     return isIndirect;

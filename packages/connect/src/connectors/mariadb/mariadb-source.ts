@@ -3,18 +3,18 @@ import { type SourceContext, source } from "../../connector/index.ts";
 import { validateSettings } from "./checks.ts";
 import { Database } from "./database.ts";
 import { readDatabase } from "./database-reading.ts";
-import { addressOf, definitions, rules } from "./settings.ts";
+import { addressOf, settingDefinitions, settingRules } from "./settings.ts";
 
 export const mariadbSource = (version: string) =>
   source({
-    config: definitions,
-    rules,
+    config: settingDefinitions,
+    rules: settingRules,
     doc: "Reads the rows of MariaDB databases, then all their changes.",
     async check({ config }) {
       await using database = await Database.open(addressOf(config));
       return await validateSettings(database, config);
     },
-    async *read(context: SourceContext<typeof definitions>) {
+    async *read(context: SourceContext<typeof settingDefinitions>) {
       await using database = await Database.open(addressOf(context.config));
       yield* readDatabase(context, database, version);
     },

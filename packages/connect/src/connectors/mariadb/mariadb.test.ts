@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { printType } from "@samsa/values";
 import { typeOfSchema } from "../../connector/types.ts";
-import { checkedIdentity } from "./binlog/binlog-identity.ts";
-import { columnCodec, type Modes } from "./column-codec.ts";
-import { offsetOf, positionOf, startingAt, withGtid } from "./position.ts";
+import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
+import { columnCodec, type MariadbValueModes } from "./column-codec.ts";
+import { initialPosition, offsetOf, positionOf, withGtid } from "./position.ts";
 
-const debezium: Modes = {
+const debezium: MariadbValueModes = {
   "decimal.handling.mode": "precise",
   "time.precision.mode": "adaptive_time_microseconds",
   "interval.handling.mode": "numeric",
@@ -15,7 +15,7 @@ const debezium: Modes = {
   "hstore.handling.mode": "json",
   "bigint.unsigned.handling.mode": "long",
 };
-const readable: Modes = {
+const readable: MariadbValueModes = {
   ...debezium,
   "decimal.handling.mode": "string",
   "time.precision.mode": "isostring",
@@ -57,9 +57,9 @@ test("a zero date in a NOT NULL column is the epoch", () => {
 test("a source offset round-trips the row count of a transaction, prepared transactions and unfinished snapshots", () => {
   const at = { file: "binlog.000002", pos: 4711, gtids: "0-1-5" };
   const prepared = [{ ...at, xid: "78,,1", gtid: "0-1-4" }];
-  const position = { ...startingAt(at), rows: 3, prepared, unfinished: ["shop.a", "shop.b"], begun: ["shop.a"] };
+  const position = { ...initialPosition(at), rows: 3, prepared, unfinished: ["shop.a", "shop.b"], begun: ["shop.a"] };
   assert.deepEqual(positionOf(offsetOf(position, 1000)), { position, isForeign: false, isInSnapshot: true });
-  const takenOver = { ...startingAt(at), isTakenOver: true };
+  const takenOver = { ...initialPosition(at), isTakenOver: true };
   assert.deepEqual(positionOf({ ...at, samsa_rows: 3 })?.position, { ...takenOver, rows: 3 });
   assert.deepEqual(positionOf({ ...at, row: 2, event: 3 })?.position, { ...takenOver, rows: 2, events: 3 });
   assert.equal(withGtid("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
@@ -75,9 +75,9 @@ test("a column has the right type and encoding in each mode, and TIME is not a t
     ["blob", "bytes", "bytes as hex"],
     ["uuid", "uuid", "uuid"],
   ] as const;
-  const typeOf = (text: string, modes: Modes) =>
+  const typeOf = (text: string, modes: MariadbValueModes) =>
     printType(typeOfSchema(columnCodec({ text, labels: [] }, modes)!.schema));
-  const hex: Modes = { ...readable, "binary.handling.mode": "hex" };
+  const hex: MariadbValueModes = { ...readable, "binary.handling.mode": "hex" };
   for (const [text, ...types] of expectations) assert.deepEqual([typeOf(text, debezium), typeOf(text, hex)], types);
 });
 
@@ -89,13 +89,13 @@ test("an unsigned BIGINT that overflows to a negative value is reported", () => 
 
 test("a Galera cluster with another UUID is detected as a different server; another node of the same cluster is not", async () => {
   const differences: string[] = [];
-  const check = (cluster: string, timestampMs: number, stored?: Parameters<typeof checkedIdentity>[2]) => {
+  const check = (cluster: string, timestampMs: number, stored?: Parameters<typeof verifyBinlogIdentity>[2]) => {
     const database = {
       query: async (sql: string) => [{ Value: sql.includes("wsrep") ? cluster : "binlog.000001" }],
       variable: async (name: string) => (name === "wsrep_on" ? "ON" : "1"),
     };
     const open = () => ({ next: async () => ({ event: { timestampMs } }), stop() {} });
-    return checkedIdentity(database as never, open as never, stored, (text) => differences.push(text));
+    return verifyBinlogIdentity(database as never, open as never, stored, (text) => differences.push(text));
   };
   const stored = await check("a1", 2, await check("a1", 1));
   assert.equal(differences.length, 0);

@@ -13,7 +13,7 @@ export interface BinlogPosition {
 }
 
 /** An XA transaction that is neither committed nor rolled back, with the position before its rows. */
-export interface Prepared extends BinlogPosition {
+export interface PreparedXaTransaction extends BinlogPosition {
   readonly xid: string;
   readonly gtid: string;
 }
@@ -33,7 +33,7 @@ export interface Position extends BinlogPosition {
   readonly rows: number;
   /** In Debezium's offsets: events of the next transaction, after which `rows` begins to count. */
   readonly events?: number | undefined;
-  readonly prepared: readonly Prepared[];
+  readonly prepared: readonly PreparedXaTransaction[];
   /** Debezium or an earlier version has read up to an earlier position. They write XA transactions at XA PREPARE. */
   readonly isTakenOver: boolean;
   /** The tables whose snapshot is not complete. */
@@ -52,7 +52,7 @@ export interface StoredPosition {
 export const resetOffsetsHint =
   "To read all rows again, stop the connector, reset its offsets, and resume it: samsa connect stop, samsa connect offsets --reset, samsa connect resume.";
 
-export function startingAt({ file, pos, gtids }: BinlogPosition): Position {
+export function initialPosition({ file, pos, gtids }: BinlogPosition): Position {
   return { file, pos, gtids, rows: 0, prepared: [], isTakenOver: false, unfinished: [], begun: [] };
 }
 

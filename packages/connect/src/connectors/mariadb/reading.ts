@@ -1,29 +1,29 @@
 /** What the snapshot and the binlog's reader share in one run of the connector: settings, position and the next batch. */
 import type { SourceBatch, SourceContext } from "../../connector/index.ts";
-import { changedKey } from "../debezium/earlier-rows.ts";
+import { changedKeyMessage } from "../debezium/earlier-rows.ts";
 import { KnownTables } from "../debezium/known-tables.ts";
-import { keyColumns, matcherOf } from "../debezium/table-names.ts";
+import { keyColumns, tableNameMatcher } from "../debezium/table-names.ts";
 import { SourceStatus } from "../source-status.ts";
 import { warnOnce } from "../warn-once.ts";
 import type { TableName } from "./binlog/statements.ts";
 import { type ColumnRoles, fullName } from "./catalog.ts";
 import { ChangeRecords } from "./change-records.ts";
-import type { Modes } from "./column-codec.ts";
+import type { MariadbValueModes } from "./column-codec.ts";
 import type { Database } from "./database.ts";
 import { offsetOf, type Position } from "./position.ts";
-import { type definitions, isTableRead } from "./settings.ts";
-import type { ShapeSettings, TableShape } from "./table-shape.ts";
+import { isTableCaptured, type settingDefinitions } from "./settings.ts";
+import type { MappingSettings, TableMapping } from "./table-shape.ts";
 
-export type Context = SourceContext<typeof definitions>;
-export type Batches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
+export type MariadbSourceContext = SourceContext<typeof settingDefinitions>;
+export type SourceBatches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
 
-export const prefixOf = ({ config, name }: Context): string => config["topic.prefix"] ?? name;
+export const topicPrefixOf = ({ config, name }: MariadbSourceContext): string => config["topic.prefix"] ?? name;
 
-export class Reading {
-  readonly context: Context;
+export class SourceRun {
+  readonly context: MariadbSourceContext;
   readonly database: Database;
   readonly isRead: (name: TableName) => boolean;
-  readonly shapeSettings: ShapeSettings;
+  readonly shapeSettings: MappingSettings;
   readonly records: ChangeRecords;
   /** Behind the collected records. */
   position: Position;
@@ -40,22 +40,22 @@ export class Reading {
   readonly #knownKeys: KnownTables<readonly string[]>;
 
   /** `version`: the connector's, for the records. */
-  constructor(context: Context, database: Database, version: string, position: Position) {
+  constructor(context: MariadbSourceContext, database: Database, version: string, position: Position) {
     const { config, clock } = context;
-    const prefix = prefixOf(context);
+    const prefix = topicPrefixOf(context);
     this.context = context;
     this.database = database;
     this.position = position;
     this.warn = warnOnce(context.logger);
     const owner = { server: prefix };
     this.status = new SourceStatus(context, { owner, warn: this.warn, isFirst: context.offsetOf(owner) === undefined });
-    this.isRead = isTableRead(config);
+    this.isRead = isTableCaptured(config);
     this.shapeSettings = {
       prefix,
       // The settings allow only the names of modes.
-      modes: config as unknown as Modes,
+      modes: config as unknown as MariadbValueModes,
       namesTypes: config["column.propagate.source.type"] !== "",
-      isIncluded: matcherOf(config["column.include.list"], config["column.exclude.list"]),
+      isIncluded: tableNameMatcher(config["column.include.list"], config["column.exclude.list"]),
       keyColumnsOf: keyColumns(config["message.key.columns"]),
       warn: (message) => this.status.addDifference(message),
     };
@@ -72,10 +72,10 @@ export class Reading {
   }
 
   /** Statements do not show each change of a key: a unique index can become one, and `message.key.columns` can change. */
-  noteKey(shape: TableShape): void {
+  noteKey(shape: TableMapping): void {
     const name = fullName(shape);
     const key = shape.keySchema?.fields?.map(({ field }) => field) ?? [];
-    if ((this.#keys.get(name) ?? key).join() !== key.join()) this.status.addDifference(changedKey(name));
+    if ((this.#keys.get(name) ?? key).join() !== key.join()) this.status.addDifference(changedKeyMessage(name));
     this.#keys.set(name, key);
   }
 

@@ -10,7 +10,7 @@ import {
   snapshotMode,
   tombstonesOnDelete,
 } from "../debezium/common-settings.ts";
-import { matcherOf } from "../debezium/table-names.ts";
+import { tableNameMatcher } from "../debezium/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
 import type { TableName } from "./binlog/statements.ts";
 
@@ -29,7 +29,7 @@ const sslModes: ReadonlyMap<string, Address["sslMode"]> = new Map([
 
 const tables = (doc: string) => ({ type: "list", default: [], group: "Tables", doc }) as const;
 
-export const definitions = {
+export const settingDefinitions = {
   url: {
     type: "password",
     optional: true,
@@ -147,7 +147,7 @@ const ignored = [
 
 const noClasses = "Java classes cannot be loaded.";
 
-export const rules: SettingRules = {
+export const settingRules: SettingRules = {
   ignored,
   refusedUnless: { ...debeziumDefaults, "include.query": "false", "table.ignore.builtin": "true" },
   refused: {
@@ -164,7 +164,7 @@ export const rules: SettingRules = {
   },
 };
 
-export type MariadbSettings = Settings<typeof definitions>;
+export type MariadbSettings = Settings<typeof settingDefinitions>;
 
 export interface Address {
   readonly host: string;
@@ -219,10 +219,10 @@ export const takesSnapshots = (config: MariadbSettings): boolean => config["snap
 
 const systemDatabases: ReadonlySet<string> = new Set(["mysql", "information_schema", "performance_schema", "sys"]);
 
-export function isTableRead(config: MariadbSettings): (name: TableName) => boolean {
+export function isTableCaptured(config: MariadbSettings): (name: TableName) => boolean {
   const only = addressOf(config).database;
-  const ofDatabase = matcherOf(config["database.include.list"], config["database.exclude.list"]);
-  const ofTable = matcherOf(config["table.include.list"], config["table.exclude.list"]);
+  const ofDatabase = tableNameMatcher(config["database.include.list"], config["database.exclude.list"]);
+  const ofTable = tableNameMatcher(config["table.include.list"], config["table.exclude.list"]);
   return ({ database, table }) =>
     !systemDatabases.has(database) &&
     (only === undefined || only === database) &&

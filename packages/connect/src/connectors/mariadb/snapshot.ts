@@ -3,11 +3,15 @@ import { ConfigurationRefused } from "../../connector/index.ts";
 import { hasRecords } from "../../connector/topic-records.ts";
 import { type CatalogTable, fullName, readColumns } from "./catalog.ts";
 import type { BinlogPosition } from "./position.ts";
-import type { Batches, Reading } from "./reading.ts";
-import { shapeOfTable } from "./table-shape.ts";
+import type { SourceBatches, SourceRun } from "./reading.ts";
+import { mappingOfTable } from "./table-shape.ts";
 
 /** `at`: the snapshot's position. */
-export async function* writeSnapshot(reading: Reading, tables: readonly CatalogTable[], at: BinlogPosition): Batches {
+export async function* writeSnapshot(
+  reading: SourceRun,
+  tables: readonly CatalogTable[],
+  at: BinlogPosition,
+): SourceBatches {
   const { database } = reading;
   const unfinished = new Set(reading.position.unfinished);
   for (const table of tables.filter((each) => unfinished.has(fullName(each)))) {
@@ -27,11 +31,11 @@ export async function* writeSnapshot(reading: Reading, tables: readonly CatalogT
   yield* reading.storeTables();
 }
 
-async function* writeTable(reading: Reading, table: CatalogTable, { file, pos }: BinlogPosition): Batches {
+async function* writeTable(reading: SourceRun, table: CatalogTable, { file, pos }: BinlogPosition): SourceBatches {
   const { database, records, context } = reading;
   const name = fullName(table);
   const columns = await readColumns(database, table);
-  const shape = shapeOfTable(table, columns, table.roles, reading.shapeSettings);
+  const shape = mappingOfTable(table, columns, table.roles, reading.shapeSettings);
   reading.noteKey(shape);
   const timestampMs = context.clock.nowMs();
   const origin = { snapshot: "true", timestampMs, serverId: 0, gtid: null, file, pos, row: 0 } as const;

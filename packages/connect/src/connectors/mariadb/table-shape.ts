@@ -2,8 +2,8 @@
 import { ConfigurationRefused, type Schema, type SchemaField } from "../../connector/index.ts";
 import { withColumnType } from "../../connector/types.ts";
 import {
-  columnTypesText,
   envelopeSchema,
+  formatSourceColumns,
   keySchema,
   schemaField,
   sourceField,
@@ -11,7 +11,7 @@ import {
 } from "../debezium/envelope-schema.ts";
 import type { TableName } from "./binlog/statements.ts";
 import type { ColumnRoles } from "./catalog.ts";
-import { type ColumnCodec, type ColumnType, columnCodec, type Modes } from "./column-codec.ts";
+import { type ColumnCodec, type ColumnType, columnCodec, type MariadbValueModes } from "./column-codec.ts";
 
 export interface Column {
   readonly name: string;
@@ -21,17 +21,17 @@ export interface Column {
   readonly keyPosition: number;
 }
 
-export interface ShapedColumn {
+export interface MappedColumn {
   readonly name: string;
   /** Undefined if the column is left out. */
   readonly codec: ColumnCodec | undefined;
 }
 
-export interface TableShape {
+export interface TableMapping {
   readonly database: string;
   readonly table: string;
   readonly topic: string;
-  readonly columns: readonly ShapedColumn[];
+  readonly columns: readonly MappedColumn[];
   /** In a system-versioned table, the column that tells current rows from history. */
   readonly periodEnd: string | undefined;
   readonly keySchema: Schema | undefined;
@@ -40,9 +40,9 @@ export interface TableShape {
   readonly columnTypes: string | undefined;
 }
 
-export interface ShapeSettings {
+export interface MappingSettings {
   readonly prefix: string;
-  readonly modes: Modes;
+  readonly modes: MariadbValueModes;
   /** Whether records without a schema say which types their columns have. */
   readonly namesTypes: boolean;
   isIncluded(column: string): boolean;
@@ -64,12 +64,12 @@ const ownFields: readonly SchemaField[] = [
 const source = sourceField("mariadb", ownFields, false);
 const sourceWithTypes = sourceField("mariadb", ownFields, true);
 
-export function shapeOfTable(
+export function mappingOfTable(
   { database, table }: TableName,
   all: readonly Column[],
   roles: ColumnRoles,
-  { prefix, modes, namesTypes, isIncluded, keyColumnsOf, warn }: ShapeSettings,
-): TableShape {
+  { prefix, modes, namesTypes, isIncluded, keyColumnsOf, warn }: MappingSettings,
+): TableMapping {
   const name = `${database}.${table}`;
   const topic = topicName(`${prefix}.${name}`);
   const roleOf = (column: Column): string => (Object.hasOwn(roles, column.name) ? (roles[column.name] ?? "") : "");
@@ -79,7 +79,7 @@ export function shapeOfTable(
   const keys = keyColumnsOf(name) ?? primaryKey;
   const fields: SchemaField[] = [];
   const types: [string, string][] = [];
-  const shaped = columns.map((column): ShapedColumn => {
+  const shaped = columns.map((column): MappedColumn => {
     const isWritten = keys.includes(column.name) || isIncluded(`${name}.${column.name}`);
     const isUuid = roleOf(column) === "uuid" && column.type.text === "binary(16)";
     const type = isUuid ? { text: "uuid", labels: [] } : column.type;
@@ -100,7 +100,7 @@ export function shapeOfTable(
     ...{ database, table, topic, columns: shaped, periodEnd: periodEnd?.name },
     keySchema: keySchema(topic, fields, keys),
     envelope: envelopeSchema(topic, fields, namesTypes ? sourceWithTypes : source),
-    columnTypes: namesTypes ? columnTypesText(types) : undefined,
+    columnTypes: namesTypes ? formatSourceColumns(types) : undefined,
   };
 }
 

@@ -6,7 +6,7 @@
 import type { Kafka, Producer } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import { createInternalTopic, InternalTopic } from "./internal-topics.ts";
 import { type Heartbeat, heartbeatRecord, type MirrorHop, readHeartbeat } from "./mirror-records.ts";
 import { heartbeatsTopic } from "./replication-policy.ts";
@@ -91,7 +91,7 @@ export class MirrorCycleGuard {
     this.#hasEnded = true;
     this.#heartbeats.close();
     const warn = (error: unknown): void =>
-      this.#options.logger.warn(`A heartbeat could not be written: ${reasonOf(error)}`);
+      this.#options.logger.warn(`A heartbeat could not be written: ${messageWithCauses(error)}`);
     await this.#write([]).catch(warn);
     await this.#producer.close().catch(warn);
   }

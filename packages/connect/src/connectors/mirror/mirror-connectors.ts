@@ -16,7 +16,14 @@ import { GroupMirror } from "./groups/group-mirror.ts";
 import { createInternalTopic } from "./internal-topics.ts";
 import { heartbeatRecord } from "./mirror-records.ts";
 import { heartbeatsTopic } from "./replication-policy.ts";
-import { flowSettings, groupSettings, heartbeatSettings, nameFilter, rulesFor, topicSettings } from "./settings.ts";
+import {
+  flowSettings,
+  groupSettings,
+  heartbeatSettings,
+  mirrorSettingRules,
+  nameFilter,
+  topicSettings,
+} from "./settings.ts";
 import { connectToSourceCluster, validateSourceCluster } from "./source-cluster.ts";
 import { TopicMirror } from "./topic-mirror.ts";
 
@@ -25,7 +32,7 @@ const copiesBytes = true;
 const topicConfig = { ...flowSettings, ...topicSettings } as const;
 export const mirrorSource: SourceConnector = source({
   config: topicConfig,
-  rules: rulesFor(topicConfig),
+  rules: mirrorSettingRules(topicConfig),
   copiesBytes,
   doc: "Copies the topics of another Kafka cluster, as MirrorMaker 2 does.",
   check: (context) => (context.config.enabled ? validateSourceCluster(context) : []),
@@ -40,7 +47,7 @@ export const mirrorSource: SourceConnector = source({
 const groupConfig = { ...flowSettings, ...groupSettings } as const;
 export const mirrorCheckpoint: SourceConnector = source({
   config: groupConfig,
-  rules: rulesFor(groupConfig),
+  rules: mirrorSettingRules(groupConfig),
   copiesBytes,
   doc: "Translates the offsets of another cluster's groups, for topics that MirrorSourceConnector copies.",
   check: (context) => (context.config.enabled ? validateSourceCluster(context) : []),
@@ -62,7 +69,7 @@ const heartbeatConfig = {
 } as const;
 export const mirrorHeartbeat: SourceConnector = source({
   config: heartbeatConfig,
-  rules: rulesFor(heartbeatConfig),
+  rules: mirrorSettingRules(heartbeatConfig),
   copiesBytes,
   doc: "Writes heartbeats, by which others see that MirrorMaker 2 works.",
   async *read({ config, kafka, logger, clock, signal, sleep }) {
@@ -109,7 +116,7 @@ const mirrorConfig = Object.fromEntries(
 
 export const mirror: SourceConnector = source({
   config: mirrorConfig as SettingDefinitions,
-  rules: rulesFor(mirrorConfig),
+  rules: mirrorSettingRules(mirrorConfig),
   copiesBytes,
   doc: "Copies the topics and groups of another Kafka cluster under the same names.",
   check: (context) => validateSourceCluster(context as unknown as SourceContext<BothConfig>),

@@ -3,7 +3,7 @@
  * that the source is down.
  */
 import type { Kafka } from "@samsa/client";
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import { type MirroredPartition, partitionName } from "./mirrored-partitions.ts";
 
 export const lagIntervalMs = 2000;
@@ -43,7 +43,7 @@ export class MirrorLag {
       this.#failingSinceMs = undefined;
     } catch (error) {
       this.#failingSinceMs = sinceMs;
-      this.problem = `The source cluster cannot be reached: ${reasonOf(error)}`;
+      this.problem = `The source cluster cannot be reached: ${messageWithCauses(error)}`;
       if (clock.monotonicMs() - sinceMs >= outageMsMax) throw new Error(this.problem, { cause: error });
     }
   }
@@ -72,7 +72,7 @@ export class MirrorLag {
       }
     } catch (error) {
       // The cluster responds, so the other partitions are still copied.
-      problem = `A partition is unavailable in the source cluster: ${reasonOf(error)}`;
+      problem = `A partition is unavailable in the source cluster: ${messageWithCauses(error)}`;
     }
     this.#ends = ends;
     this.problem = problem;

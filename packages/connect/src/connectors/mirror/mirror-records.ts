@@ -7,13 +7,13 @@ interface TopicPartition {
 }
 
 /** A partition of the source, with the ids of its topic in both clusters if they are known. */
-export interface SyncedPartition extends TopicPartition {
+export interface OffsetSyncPartition extends TopicPartition {
   readonly topicId?: string | undefined;
   readonly targetTopicId?: string | undefined;
 }
 
 /** A record of the source cluster has the offset `upstream` there, and `downstream` in the target cluster. */
-export interface OffsetSync extends SyncedPartition {
+export interface OffsetSync extends OffsetSyncPartition {
   readonly upstream: number;
   readonly downstream: number;
   /** From this offset of the source on, each record has the same distance to its copy. */

@@ -1,5 +1,5 @@
 /** Repeats work until the connector stops. A failure is logged, and the next turn tries again. */
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import type { ConnectorContext, SettingDefinitions } from "../../connector/index.ts";
 
 type Context = Pick<ConnectorContext<SettingDefinitions>, "signal" | "logger" | "sleep">;
@@ -16,7 +16,8 @@ export async function periodically(
       await sleep(Math.max(seconds * 1000, 100));
       await work();
     } catch (error) {
-      if (!signal.aborted) logger.warn(`${what} has failed, and is tried again in ${seconds} s: ${reasonOf(error)}`);
+      if (!signal.aborted)
+        logger.warn(`${what} has failed, and is tried again in ${seconds} s: ${messageWithCauses(error)}`);
     }
   }
 }

@@ -1,6 +1,6 @@
 /** The settings of the connectors. Names, meanings and defaults are those of MirrorMaker 2. */
 import type { SettingDefinitions, SettingRules, Settings } from "../../connector/index.ts";
-import { patternError, patternOf } from "../../transforms/patterns.ts";
+import { compilePattern, patternError } from "../../transforms/patterns.ts";
 import { connectionRules, connectionSettings } from "./connection-settings.ts";
 import { ReplicationPolicy } from "./replication-policy.ts";
 
@@ -172,7 +172,7 @@ const allSettings: SettingDefinitions = { ...flowSettings, ...topicSettings, ...
 const noClasses = "Java classes cannot be loaded.";
 
 /** A file for MirrorMaker 2 has the settings of all connectors, and each ignores those of the others. */
-export function rulesFor(own: SettingDefinitions): SettingRules {
+export function mirrorSettingRules(own: SettingDefinitions): SettingRules {
   const { ignored = [], refused } = connectionRules;
   return {
     ignored: [
@@ -217,7 +217,7 @@ export function policyOf(config: FlowSettings, move: MigrationOptions | undefine
 }
 
 export function nameFilter(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
-  const [included, excluded] = [include, exclude].map((expressions) => expressions.map(patternOf));
+  const [included, excluded] = [include, exclude].map((expressions) => expressions.map(compilePattern));
   return (name) =>
     included?.some((pattern) => pattern.matches(name)) === true &&
     excluded?.some((pattern) => pattern.matches(name)) !== true;

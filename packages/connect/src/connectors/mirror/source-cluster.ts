@@ -2,7 +2,7 @@
 
 import { Kafka } from "@samsa/client";
 import { messageOf } from "@samsa/env";
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import type { ConnectorContext, SettingDefinitions, SettingError } from "../../connector/index.ts";
 import { type ConnectionSettings, connectionOf } from "./connection-settings.ts";
 
@@ -23,7 +23,7 @@ export async function connectToSourceCluster(context: Context): Promise<Kafka> {
     return source;
   } catch (error) {
     await source.close().catch(() => {});
-    throw new Error(`The source cluster cannot be reached: ${reasonOf(error)}`);
+    throw new Error(`The source cluster cannot be reached: ${messageWithCauses(error)}`);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Keeps the topics of the target cluster like those of the source: partitions and settings. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import { createTopic, nonZeroTopicId } from "./internal-topics.ts";
 import type { ReplicationPolicy } from "./replication-policy.ts";
 import { nameFilter, type TopicSettings } from "./settings.ts";
@@ -13,7 +13,7 @@ const sizeStepBytes = 1024 * 1024;
 /** Brokers apply a setting shortly after the controller has confirmed it. */
 const settingDelayMs = 1000;
 
-export interface RequiredTopics {
+export interface TargetTopicReadiness {
   /** The topics that have all their partitions in the target. */
   readonly ready: readonly SourceTopic[];
   /** Why the others are not copied. */
@@ -59,7 +59,7 @@ export class TargetTopics {
     return this.#ids.get(name);
   }
 
-  async require(topics: readonly SourceTopic[]): Promise<RequiredTopics> {
+  async require(topics: readonly SourceTopic[]): Promise<TargetTopicReadiness> {
     const { policy, logger } = this.#options;
     const found = await this.#list();
     const ready: SourceTopic[] = [];
@@ -72,7 +72,7 @@ export class TargetTopics {
         else if (partitions < topic.partitions) await this.#enlarge(name, topic.partitions);
         ready.push(topic);
       } catch (error) {
-        problems.push(`${topic.name} is not copied, because ${name} cannot be created: ${reasonOf(error)}`);
+        problems.push(`${topic.name} is not copied, because ${name} cannot be created: ${messageWithCauses(error)}`);
       }
     }
     for (const problem of problems) logger.error(problem);

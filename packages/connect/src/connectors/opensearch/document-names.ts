@@ -17,12 +17,12 @@ export function documentId(key: string): string {
 }
 
 /** Without a key each record is a document of its own. The offsets of a recreated topic begin again. */
-export function keylessId({ topic, partition, offset }: SinkRecord, generation: number): string {
+export function documentIdWithoutKey({ topic, partition, offset }: SinkRecord, generation: number): string {
   return `${topic}-${partition}-${offset}${generation === 0 ? "" : `.${generation}`}`;
 }
 
 /** Returns undefined unless the id is that of a record of the topic without a key. */
-export function partitionInId(id: string, topic: string): number | undefined {
+export function partitionOfDocumentId(id: string, topic: string): number | undefined {
   const partition = id.startsWith(topic) ? /^-(\d+)-\d+(?:\.\d+)?$/.exec(id.slice(topic.length))?.[1] : undefined;
   return partition === undefined ? undefined : Number(partition);
 }
@@ -30,7 +30,7 @@ export function partitionInId(id: string, topic: string): number | undefined {
 /** The name of an index has no slash. */
 export const documentName = (index: string, id: string): string => `${index}/${id}`;
 
-export function splitName(name: string): { readonly index: string; readonly id: string } {
+export function splitDocumentName(name: string): { readonly index: string; readonly id: string } {
   const slash = name.indexOf("/");
   return { index: name.slice(0, slash), id: name.slice(slash + 1) };
 }

@@ -1,7 +1,7 @@
 /** The type of a field in an index, by the type of its column, and the form of the values that it can search. */
 import { isPlainObject, type Type } from "@samsa/values";
 import type { Value } from "../row-changes/row-change.ts";
-import { typedText } from "../row-changes/typed-text.ts";
+import { formatTypedValue } from "../row-changes/typed-text.ts";
 import type { Fields } from "../row-names/row-writes.ts";
 
 /** The server adds this to each text that it maps itself, so queries for FIELD.keyword work for all of them. */
@@ -84,5 +84,5 @@ export function toSearchableValue(value: unknown, type: Type | undefined, mappin
   const isDecimal = type.kind === "decimal" || type.kind === "numeric";
   if (mapping.type !== (isDecimal ? "double" : type.kind === "time" ? "text" : "date")) return value;
   if (type.kind === "date" && typeof value === "string") return value.replace(/Z$/, "");
-  return typedText(value, type, path) ?? value;
+  return formatTypedValue(value, type, path) ?? value;
 }

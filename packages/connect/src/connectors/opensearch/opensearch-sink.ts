@@ -5,33 +5,40 @@
  * A record may be written again after a failure. Its offset is the document's version, so an old record never replaces a
  * newer one of its partition.
  */
-import { placeholderTest, printJson } from "@samsa/values";
+import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { httpUrlError } from "../http/http-endpoint.ts";
 import {
   hasMergedTables,
-  mergedTables,
+  mergedTablesReason,
   plainKeyColumn,
   type RowChange,
   rowChangeOf,
   withKeyColumns,
 } from "../row-changes/row-change.ts";
-import { missingValues, rowSettings } from "../row-changes/row-settings.ts";
-import { canCollide, sharedTable, tablesMerge } from "../row-names/collisions.ts";
+import { missingValuesMessage, rowSettings } from "../row-changes/row-settings.ts";
+import { canTableNamesCollide, mergeTablesSetting, sharedTableMessage } from "../row-names/collisions.ts";
 import {
-  isOfOtherRow,
-  type NamedChange,
-  namedChanges,
+  belongsToOtherRow,
+  type ChangeWithRowName,
+  changesWithRowNames,
   type RowStore,
   type RowWrite,
-  readAll,
+  readDocuments,
   rowWrites,
 } from "../row-names/row-writes.ts";
 import { formatTableName } from "../row-names/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
 import { warnOnce } from "../warn-once.ts";
 import type { BulkAction } from "./bulk-items.ts";
-import { documentId, documentName, indexName, keylessId, partitionInId, splitName } from "./document-names.ts";
+import {
+  documentId,
+  documentIdWithoutKey,
+  documentName,
+  indexName,
+  partitionOfDocumentId,
+  splitDocumentName,
+} from "./document-names.ts";
 import { SearchApi } from "./search-api.ts";
 import { SearchIndex, versionOf } from "./search-index.ts";
 
@@ -48,7 +55,7 @@ const definitions = {
     default: "${table}",
     doc: "The index of a row, with ${topic}, ${schema} and ${table}. Letters become small.",
   },
-  "tables.merge": tablesMerge,
+  "tables.merge": mergeTablesSetting,
   ...rowSettings,
 } as const;
 
@@ -83,16 +90,16 @@ class SearchWriter {
     this.#api = new SearchApi(config.url, config["ssl.truststore.certificates"], context);
     this.#warn = warnOnce(context.logger);
     this.#store = {
-      isPlaceholder: placeholderTest(config["unavailable.value.placeholder"]),
-      onMissingValues: ({ topic }) => this.#report(missingValues(topic)),
+      isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
+      onMissingValues: ({ topic }) => this.#report(missingValuesMessage(topic)),
       keepsFields: false,
-      read: (names) => this.#api.documents(names.map(splitName)),
+      read: (names) => this.#api.documents(names.map(splitDocumentName)),
     };
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
     const decodesKeys = this.#context.config["decode.keys"];
-    let rows: NamedChange[] = [];
+    let rows: ChangeWithRowName[] = [];
     for (const change of records.flatMap((record) => rowChangeOf(record, decodesKeys) ?? [])) {
       if (change.isTruncate) {
         await this.#writeRows(rows);
@@ -103,7 +110,7 @@ class SearchWriter {
     await this.#writeRows(rows);
   }
 
-  async #named(change: RowChange): Promise<NamedChange[]> {
+  async #named(change: RowChange): Promise<ChangeWithRowName[]> {
     const index = this.#indexOf(change);
     const nameOf = (text: string): string => documentName(index.name, documentId(text));
     const { key, record } = change;
@@ -113,12 +120,13 @@ class SearchWriter {
         `The table of ${change.topic} has no key, so the index ${index.name} keeps the earlier documents of rows that are updated or deleted. Add a primary key, or set message.key.columns in the source.`,
       );
     }
-    if (key === undefined) return [{ change, name: nameOf(keylessId(record, generation)), escapedName: undefined }];
+    if (key === undefined)
+      return [{ change, name: nameOf(documentIdWithoutKey(record, generation)), escapedName: undefined }];
     const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(plainKeyColumn);
-    return namedChanges(addsKey ? withKeyColumns(change) : change, key, nameOf);
+    return changesWithRowNames(addsKey ? withKeyColumns(change) : change, key, nameOf);
   }
 
-  async #writeRows(changes: readonly NamedChange[]): Promise<void> {
+  async #writeRows(changes: readonly ChangeWithRowName[]): Promise<void> {
     const all = await rowWrites(changes, this.#store);
     // Of several writes of a document in one request only the last one counts.
     const writes = [...new Map(all.map((write) => [write.name, write])).values()];
@@ -138,12 +146,12 @@ class SearchWriter {
     const contested = [...outdated.keys()].filter(
       ({ name, escapedName = name, document }) => escapedName !== name && document !== undefined,
     );
-    const stored = await readAll(
+    const stored = await readDocuments(
       this.#store,
       contested.map(({ name }) => name),
     );
     const displaced = contested.filter(
-      ({ name, change }) => !stored.has(name) || isOfOtherRow(stored.get(name), change),
+      ({ name, change }) => !stored.has(name) || belongsToOtherRow(stored.get(name), change),
     );
     for (const write of displaced) outdated.delete(write);
     const escaped = displaced.map((write) => ({ ...write, name: write.escapedName ?? write.name }));
@@ -178,7 +186,7 @@ class SearchWriter {
     const results = await this.#api.bulk(
       writes.map(({ name, version, document }) => {
         const action = document === undefined ? "delete" : "index";
-        return { action, ...splitName(name), version, document: document && printJson(document) };
+        return { action, ...splitDocumentName(name), version, document: document && printJson(document) };
       }),
     );
     const outdated = new Map<VersionedWrite, number>();
@@ -201,7 +209,7 @@ class SearchWriter {
     const index = this.#indexOf(change);
     if (hasMergedTables(change, this.#context.config["index.format"])) {
       return this.#report(
-        `A table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because ${mergedTables}. Delete the documents of rows that no longer exist.`,
+        `A table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because ${mergedTablesReason}. Delete the documents of rows that no longer exist.`,
       );
     }
     const version = versionOf(await index.generationOf(record), record.offset);
@@ -211,8 +219,8 @@ class SearchWriter {
     let hasUnknown = false;
     for await (const page of this.#api.versions(index.name)) {
       const actions = page.flatMap(({ id, version: stored }): BulkAction[] => {
-        const partition = partitionInId(id, record.topic);
-        if (others.some((topic) => partitionInId(id, topic) !== undefined)) return [];
+        const partition = partitionOfDocumentId(id, record.topic);
+        if (others.some((topic) => partitionOfDocumentId(id, topic) !== undefined)) return [];
         const isUnknown = partition === undefined && (others.length > 0 || partitions !== 1);
         hasKeyless ||= partition !== undefined;
         hasUnknown ||= isUnknown;
@@ -233,8 +241,12 @@ class SearchWriter {
 
   #reportSharing({ name, knownTopics }: SearchIndex, writes: readonly RowWrite[]): void {
     const { "index.format": format, "tables.merge": isMerged } = this.#context.config;
-    if (knownTopics.length > 1 && canCollide(format, isMerged) && writes.some(({ change }) => change.key !== undefined))
-      this.#report(sharedTable(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
+    if (
+      knownTopics.length > 1 &&
+      canTableNamesCollide(format, isMerged) &&
+      writes.some(({ change }) => change.key !== undefined)
+    )
+      this.#report(sharedTableMessage(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
   }
 
   #report(problem: string): void {

@@ -51,5 +51,5 @@ function sqlTypeOf(type: Type, schema: Schema | undefined): string {
 }
 
 /** Types come from records, so they are checked before they are part of a statement. */
-export const isTypeText = (type: string): boolean =>
+export const isSafeTypeName = (type: string): boolean =>
   /^"?[a-z_][\w.]*"?(?: varying| precision)?(?:\(\d+(?:,-?\d+)?\))?(?: with(?:out)? time zone)?(?:\[\])*$/i.test(type);

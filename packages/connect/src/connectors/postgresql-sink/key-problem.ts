@@ -8,7 +8,7 @@ export const noPrimaryKey = (table: string): string =>
 const advice = "If the source has changed its key, do the same in the target.";
 
 /** Returns undefined if the primary key cannot merge or double rows, or if the record's key may mean anything. */
-export function keyProblem(change: RowChange, primaryKey: readonly string[], table: string): string | undefined {
+export function primaryKeyError(change: RowChange, primaryKey: readonly string[], table: string): string | undefined {
   const own = [...(change.key?.keys() ?? [])];
   if (own.length === 0 || !(change.isEnvelope || isKeyOfRow(change, own))) return undefined;
   const missing = primaryKey.find((name) => !own.includes(name));

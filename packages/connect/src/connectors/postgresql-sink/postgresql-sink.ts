@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `postgresql-sink`: keeps tables equal to what topics say about their rows. */
-import { placeholderTest } from "@samsa/values";
+import { placeholderPredicate } from "@samsa/values";
 import type { Sql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
 import { isCompacted } from "../debezium/earlier-rows.ts";
@@ -91,7 +91,7 @@ export const postgresqlSink = sink({
     const warn = warnOnce(logger);
     const decodesKeys = config["decode.keys"];
     const options: TableOptions = {
-      isPlaceholder: placeholderTest(config["unavailable.value.placeholder"]),
+      isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       decodesKeys,
       isCompacted: (topic) => isCompacted(context.kafka, topic),
       isEvolving: config["schema.evolution"] === "basic",

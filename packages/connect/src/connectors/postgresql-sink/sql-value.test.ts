@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Schema } from "../../connector/index.ts";
 import { typeOfSchema } from "../../connector/types.ts";
-import { columnTypeOf, isTypeText } from "./column-type.ts";
+import { columnTypeOf, isSafeTypeName } from "./column-type.ts";
 import { sqlValue } from "./sql-value.ts";
 
 const written = (value: unknown, name: string, schema?: Schema, length?: number) =>
@@ -43,9 +43,10 @@ test("a new column's type comes from the source column, the schema or the value"
   assert.equal(type(null), undefined);
 });
 
-test("isTypeText accepts only valid PostgreSQL type names", () => {
+test("isSafeTypeName accepts only valid PostgreSQL type names", () => {
   for (const type of ["numeric(10,2)", "timestamp(3) without time zone", "character varying(20)[]", '"char"']) {
-    assert(isTypeText(type), type);
+    assert(isSafeTypeName(type), type);
   }
-  for (const text of ["int); DROP TABLE items; --", "int, x int", "int DEFAULT 5", ""]) assert(!isTypeText(text), text);
+  for (const text of ["int); DROP TABLE items; --", "int, x int", "int DEFAULT 5", ""])
+    assert(!isSafeTypeName(text), text);
 });

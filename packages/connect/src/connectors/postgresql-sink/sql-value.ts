@@ -4,7 +4,12 @@
  */
 import { decoder, isExactNumber, isUtf8, Misfit, printJson } from "@samsa/values";
 import type { Value } from "../row-changes/row-change.ts";
-import { namedType, orRejectRecord, typedText, withEra } from "../row-changes/typed-text.ts";
+import {
+  convertOrRejectRecord,
+  formatTypedValue,
+  logicalTypeOfSchemaName,
+  toPostgresEraNotation,
+} from "../row-changes/typed-text.ts";
 
 export interface ColumnType {
   /** `udt_name`, such as `int4`; arrays have an underscore in front. */
@@ -37,7 +42,7 @@ export function sqlValue(given: Omit<Value, "sourceType">, column: ColumnType, p
     case "jsonb":
       return jsonDocument(value);
     case "bytea": {
-      const decoded = type?.kind === "bytes" ? orRejectRecord(decoder(type)(value), path) : bytes;
+      const decoded = type?.kind === "bytes" ? convertOrRejectRecord(decoder(type)(value), path) : bytes;
       return decoded === undefined ? hexText(value) : `\\x${Buffer.from(decoded as Uint8Array).toString("hex")}`;
     }
     case "bit":
@@ -51,7 +56,7 @@ export function sqlValue(given: Omit<Value, "sourceType">, column: ColumnType, p
   const plain = scalarValue(given, column, path);
   if (typeof plain !== "string") return plain;
   if (plain.includes("\0"))
-    orRejectRecord(new Misfit(plain, "has the character U+0000, which PostgreSQL cannot store"), path);
+    convertOrRejectRecord(new Misfit(plain, "has the character U+0000, which PostgreSQL cannot store"), path);
   if (!timeColumns.test(column.name)) return plain;
   // PostgreSQL would round nanoseconds, up to the next day.
   return dayText(plain.replace(/(?<=\.\d{6})\d+/, ""), column, path);
@@ -59,10 +64,10 @@ export function sqlValue(given: Omit<Value, "sourceType">, column: ColumnType, p
 
 function scalarValue({ value, schema, type }: Omit<Value, "sourceType">, column: ColumnType, path: string): unknown {
   if (schema?.name === "io.debezium.time.MicroDuration" && column.name === "interval") return `${value} microseconds`;
-  const known = namedType(schema) ?? type;
+  const known = logicalTypeOfSchemaName(schema) ?? type;
   const isTime = known?.kind === "date" || (known !== undefined && "digits" in known);
   // Without its type, an earlier record has made the column a number.
-  const text = isTime && numberColumns.test(column.name) ? undefined : typedText(value, known, path);
+  const text = isTime && numberColumns.test(column.name) ? undefined : formatTypedValue(value, known, path);
   if (text !== undefined) return text;
   if (isExactNumber(value)) return value.rawJSON;
   if (typeof value === "bigint") return String(value);
@@ -71,14 +76,14 @@ function scalarValue({ value, schema, type }: Omit<Value, "sourceType">, column:
   if (!Buffer.isBuffer(value)) return value;
   return isUtf8(value)
     ? value.toString()
-    : orRejectRecord(new Misfit(value, `is not UTF-8, so it needs a column of the type bytea`), path);
+    : convertOrRejectRecord(new Misfit(value, `is not UTF-8, so it needs a column of the type bytea`), path);
 }
 
 function dayText(text: string, column: ColumnType, path: string): string {
   const year = Number(/^[+-]\d+/.exec(text)?.[0] ?? 0);
   if (year < years.first || year > (column.name === "date" ? years.lastOfDate : years.lastOfTimestamp))
-    orRejectRecord(new Misfit(text, `is outside the range of PostgreSQL's ${column.name}`), path);
-  return withEra(text);
+    convertOrRejectRecord(new Misfit(text, `is outside the range of PostgreSQL's ${column.name}`), path);
+  return toPostgresEraNotation(text);
 }
 
 /** `binary.handling.mode=hex` leaves out the \x. */

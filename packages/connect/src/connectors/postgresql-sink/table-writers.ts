@@ -3,7 +3,7 @@ import type { Kafka } from "@samsa/client";
 import type { ISql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
-import { hasMergedTables, mergedTables, type RowChange } from "../row-changes/row-change.ts";
+import { hasMergedTables, mergedTablesReason, type RowChange } from "../row-changes/row-change.ts";
 
 const table = "samsa_connect_tables";
 
@@ -57,7 +57,7 @@ export class TableWriters {
 
   async #problemOf(sql: ISql, target: TableName, change: RowChange): Promise<string | undefined> {
     const { originalTopic: topic, partition } = change.record;
-    if (hasMergedTables(change, this.#format)) return mergedTables;
+    if (hasMergedTables(change, this.#format)) return mergedTablesReason;
     if (!this.#isAvailable) return `the user may not create or use the table ${table}`;
     const [other] = await sql.unsafe<{ topic: string }[]>(
       `SELECT topic FROM ${table} WHERE target = $1 AND topic <> $2`,

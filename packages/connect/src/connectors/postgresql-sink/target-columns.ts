@@ -3,7 +3,7 @@ import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { quotedName, quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
 import type { RowChange } from "../row-changes/row-change.ts";
-import { columnTypeOf, isTypeText } from "./column-type.ts";
+import { columnTypeOf, isSafeTypeName } from "./column-type.ts";
 import { type ColumnType, sqlValue } from "./sql-value.ts";
 import { fitsColumnType, widerType } from "./widening.ts";
 
@@ -109,7 +109,7 @@ export async function evolveTable(
 async function definitionsOf(sql: TransactionSql, types: ReadonlyMap<string, string>): Promise<string[]> {
   const rows = await sql.unsafe<{ type: string }[]>(
     "SELECT type FROM unnest(string_to_array($1, '|')) type WHERE to_regtype(type) IS NOT NULL",
-    [[...new Set(types.values())].filter(isTypeText).join("|")],
+    [[...new Set(types.values())].filter(isSafeTypeName).join("|")],
   );
   const found = new Set(rows.map(({ type }) => type));
   const fallback = (type: string): string => (type.endsWith("[]") ? "text[]" : "text");

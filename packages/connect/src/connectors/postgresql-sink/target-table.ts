@@ -4,8 +4,8 @@ import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
 import { plainKeyColumn, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
-import { missingValues } from "../row-changes/row-settings.ts";
-import { keyProblem, noPrimaryKey } from "./key-problem.ts";
+import { missingValuesMessage } from "../row-changes/row-settings.ts";
+import { noPrimaryKey, primaryKeyError } from "./key-problem.ts";
 import { RowStatements } from "./row-statements.ts";
 import { sqlValue } from "./sql-value.ts";
 import { type Columns, evolveTable, readColumns, type TableOptions } from "./target-columns.ts";
@@ -86,7 +86,7 @@ export class TargetTable {
 
   /** The source's key counts if the table's own would merge different rows. The key of a plain record may mean anything. */
   #keyOf(change: RowChange): readonly string[] {
-    const problem = keyProblem(change, this.#primaryKey, tableText(this.name));
+    const problem = primaryKeyError(change, this.#primaryKey, tableText(this.name));
     if (problem !== undefined) this.#options.report(problem);
     const own = change.isEnvelope ? [...(change.key?.keys() ?? [])] : [];
     return this.#isWiderKey(own) ? own : this.#primaryKey;
@@ -126,7 +126,7 @@ export class TargetTable {
       const isPartial = group.some((row) => [...row.values()].some(({ value }) => this.#isPlaceholder(value)));
       if (canUpsert && !isPartial) await statements.upsert(key, names, group);
       else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial) {
-        this.#options.report(missingValues(tableText(this.name)));
+        this.#options.report(missingValuesMessage(tableText(this.name)));
       }
     }
   }

@@ -3,9 +3,14 @@ import type { SettingError } from "../../connector/index.ts";
 import { listTables, quotedName, type TableState } from "./catalog/table-catalog.ts";
 import type { Database } from "./connections/database.ts";
 import { Publication } from "./replication/publication.ts";
-import { Slot } from "./replication/slot.ts";
-import { isTableRead, type PostgresSettings } from "./settings.ts";
-import { identityProblem, type Publisher, publishProblem, readProblem } from "./table-problems.ts";
+import { ReplicationSlot } from "./replication/slot.ts";
+import { isTableCaptured, type PostgresSettings } from "./settings.ts";
+import {
+  cannotPublishMessage,
+  missingReadPrivilegeMessage,
+  type PublicationContext,
+  replicaIdentityMessage,
+} from "./table-problems.ts";
 
 /** More errors of one kind are counted, not listed. */
 const listedMax = 10;
@@ -41,12 +46,12 @@ export async function validateSettings(database: Database, settings: PostgresSet
   if (server === undefined) return [];
   // The catalogue of older servers lacks columns that are read below.
   if (server.version < oldestVersion) return serverErrorsOf(server, true);
-  const isRead = isTableRead(settings);
+  const isRead = isTableCaptured(settings);
   const tables = (await listTables(database)).filter(isRead);
   const publication = new Publication(database, settings["publication.name"]);
   const published = await publication.state();
   const publicationExists = published !== undefined;
-  const slot = await new Slot(database, settings["slot.name"]).state();
+  const slot = await new ReplicationSlot(database, settings["slot.name"]).state();
   return [
     ...serverErrorsOf(server, slot !== undefined),
     ...(slot === undefined || (slot.database === server.database && slot.plugin === "pgoutput")
@@ -111,7 +116,7 @@ function serverErrorsOf(server: ServerState, hasSlot: boolean): SettingError[] {
   ];
 }
 
-function tableErrorsOf(tables: readonly TableState[], publisher: Publisher): SettingError[] {
+function tableErrorsOf(tables: readonly TableState[], publisher: PublicationContext): SettingError[] {
   const { settings, user, publication } = publisher;
   const errors = (problemOf: (table: TableState) => string | undefined): SettingError[] => {
     const found = tables.flatMap((table) => problemOf(table) ?? []);
@@ -125,8 +130,10 @@ function tableErrorsOf(tables: readonly TableState[], publisher: Publisher): Set
     publication?.of(table) === undefined && (isListed || !table.isOwned);
   return [
     ...(tables.length > 0 ? [] : [{ setting: tablesSetting, message: "no table matches" }]),
-    ...errors((table) => (table.isReadable && !mode.startsWith("initial") ? undefined : readProblem(table, user))),
-    ...errors((table) => (needsPublishing(table) ? publishProblem(table, publisher) : undefined)),
-    ...errors((table) => (publication?.of(table) === undefined ? identityProblem(table) : undefined)),
+    ...errors((table) =>
+      table.isReadable && !mode.startsWith("initial") ? undefined : missingReadPrivilegeMessage(table, user),
+    ),
+    ...errors((table) => (needsPublishing(table) ? cannotPublishMessage(table, publisher) : undefined)),
+    ...errors((table) => (publication?.of(table) === undefined ? replicaIdentityMessage(table) : undefined)),
   ];
 }

@@ -43,12 +43,12 @@ export type PostgresOffset = {
   readonly samsa_database?: string;
 };
 
-export const isOwnOffset = ({ samsa_unfinished }: PostgresOffset): boolean => samsa_unfinished !== undefined;
+export const isSamsaOffset = ({ samsa_unfinished }: PostgresOffset): boolean => samsa_unfinished !== undefined;
 
 /** Returns undefined if nothing is read yet, or if Debezium has not read all rows. */
 export function positionOf(offset: PostgresOffset | undefined): Position | undefined {
   if (offset?.lsn === undefined) return undefined;
-  if (isOwnOffset(offset)) {
+  if (isSamsaOffset(offset)) {
     const { samsa_next_commit: commitLsn, samsa_next_changes: changes } = offset;
     return {
       lsn: BigInt(offset.lsn),

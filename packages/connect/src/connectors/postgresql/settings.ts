@@ -10,11 +10,11 @@ import {
   snapshotMode,
   tombstonesOnDelete,
 } from "../debezium/common-settings.ts";
-import { matcherOf } from "../debezium/table-names.ts";
+import { tableNameMatcher } from "../debezium/table-names.ts";
 import { type TableName, tableText } from "./catalog/table-catalog.ts";
 import { type Address, addressOfUrl, defaultPort, sslModes } from "./connections/address.ts";
 
-export const definitions = {
+export const settingDefinitions = {
   url: {
     type: "password",
     optional: true,
@@ -291,9 +291,9 @@ const refusedUnless = {
   "snapshot.query.mode": "select_all",
 };
 
-export const rules: SettingRules = { ignored, refused, refusedUnless };
+export const settingRules: SettingRules = { ignored, refused, refusedUnless };
 
-export type PostgresSettings = Settings<typeof definitions>;
+export type PostgresSettings = Settings<typeof settingDefinitions>;
 
 /** Throws if a part is missing. */
 export function addressOf(settings: PostgresSettings): Address {
@@ -307,9 +307,9 @@ export function addressOf(settings: PostgresSettings): Address {
   return { host, port: settings["database.port"], user, password: settings["database.password"], database, ...tls };
 }
 
-export function isTableRead(settings: PostgresSettings): (name: TableName) => boolean {
-  const ofSchema = matcherOf(settings["schema.include.list"], settings["schema.exclude.list"]);
-  const ofTable = matcherOf(settings["table.include.list"], settings["table.exclude.list"]);
+export function isTableCaptured(settings: PostgresSettings): (name: TableName) => boolean {
+  const ofSchema = tableNameMatcher(settings["schema.include.list"], settings["schema.exclude.list"]);
+  const ofTable = tableNameMatcher(settings["table.include.list"], settings["table.exclude.list"]);
   return (name) => ofSchema(name.schema) && ofTable(tableText(name));
 }
 
@@ -317,5 +317,5 @@ export const topicPrefix = (settings: PostgresSettings, connector: string): stri
   settings["topic.prefix"] ?? connector;
 
 /** Whether the connector adds tables to a publication that exists. */
-export const addsTables = (settings: PostgresSettings): boolean =>
+export const addsTablesToPublication = (settings: PostgresSettings): boolean =>
   !["disabled", "no_tables"].includes(settings["publication.autocreate.mode"]);

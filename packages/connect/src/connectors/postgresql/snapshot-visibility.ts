@@ -35,7 +35,7 @@ const pollMs = 10;
 const pollsMax = 500;
 
 /** Resolves when queries see these transactions of the stream. */
-export async function untilVisible(
+export async function waitUntilTransactionsVisible(
   database: Database,
   transactionIds: readonly number[],
   sleep: (delayMs: number) => Promise<void>,

@@ -1,28 +1,28 @@
 /** Why the rows or changes of a table cannot be read, each with the statement that fixes it. */
-import { changedKey } from "../debezium/earlier-rows.ts";
+import { changedKeyMessage } from "../debezium/earlier-rows.ts";
 import { quotedName, quotedTable, type TableName, type TableState, tableText } from "./catalog/table-catalog.ts";
 import type { PublicationState } from "./replication/publication.ts";
-import { addsTables, type PostgresSettings } from "./settings.ts";
+import { addsTablesToPublication, type PostgresSettings } from "./settings.ts";
 
-export const rowSecurityProblem = (table: TableName, user: string): string =>
+export const rowSecurityMessage = (table: TableName, user: string): string =>
   `row-level security hides rows of ${tableText(table)} from ${user}: ALTER ROLE ${quotedName(user)} BYPASSRLS`;
 
-export function readProblem(table: TableState, user: string): string | undefined {
-  if (table.isReadable) return table.hidesRows ? rowSecurityProblem(table, user) : undefined;
+export function missingReadPrivilegeMessage(table: TableState, user: string): string | undefined {
+  if (table.isReadable) return table.hidesRows ? rowSecurityMessage(table, user) : undefined;
   return `${user} may not read ${tableText(table)}: GRANT SELECT ON ${quotedTable(table)} TO ${quotedName(user)}, and USAGE on its schema`;
 }
 
-export function identityProblem({ withoutIdentity: table }: TableState): string | undefined {
+export function replicaIdentityMessage({ withoutIdentity: table }: TableState): string | undefined {
   return (
     table &&
     `${tableText(table)} has no primary key, so its updates and deletes would fail: ALTER TABLE ${quotedTable(table)} REPLICA IDENTITY FULL`
   );
 }
 
-export const unsentKeyProblem = (table: TableName): string =>
+export const keyNotInReplicaIdentityMessage = (table: TableName): string =>
   `the replica identity of ${tableText(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quotedTable(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
 
-export interface Publisher {
+export interface PublicationContext {
   readonly settings: PostgresSettings;
   readonly user: string;
   /** Undefined if the connector is going to create it. */
@@ -30,30 +30,33 @@ export interface Publisher {
 }
 
 /** Why the connector cannot add the table to the publication. */
-export function publishProblem(table: TableState, { settings, user, publication }: Publisher): string | undefined {
+export function cannotPublishMessage(
+  table: TableState,
+  { settings, user, publication }: PublicationContext,
+): string | undefined {
   const name = settings["publication.name"];
   const statement = `ALTER PUBLICATION ${quotedName(name)} ADD TABLE ${quotedTable(table)}`;
-  if (publication !== undefined && (!addsTables(settings) || !publication.isOwned)) {
+  if (publication !== undefined && (!addsTablesToPublication(settings) || !publication.isOwned)) {
     return `${tableText(table)} is not in the publication ${name}: ${statement}, or add it to table.exclude.list`;
   }
   if (table.isOwned) return undefined;
   return `${user} does not own ${tableText(table)} and cannot publish it: as its owner, ${statement}, or ALTER TABLE ${quotedTable(table)} OWNER TO ${quotedName(user)}`;
 }
 
-export const droppedTable = (name: string): string =>
+export const droppedTableMessage = (name: string): string =>
   `${name} was dropped, renamed or set UNLOGGED. Its rows get no deletions, so delete them in the sinks.`;
 
-export const redefinedKey = (table: TableName): string =>
-  `${changedKey(tableText(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`;
+export const redefinedKeyMessage = (table: TableName): string =>
+  `${changedKeyMessage(tableText(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`;
 
-export const droppedKey = (table: TableName): string =>
+export const droppedKeyMessage = (table: TableName): string =>
   `${tableText(table)} no longer has a key. A copy that keeps its primary key merges the rows that share it, so drop that key in the target, and reset the offsets.`;
 
-export const lostPartition = (table: TableName): string =>
+export const droppedPartitionMessage = (table: TableName): string =>
   `A partition of ${tableText(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
 
 /** Operations that `skipped.operations` names are left out on purpose. */
-export function omittedOperations({ settings, publication }: Publisher): string[] {
+export function unpublishedOperationsMessage({ settings, publication }: PublicationContext): string[] {
   const skipped = settings["skipped.operations"].map((operation) => operation.toLowerCase());
   const letters: Readonly<Record<string, string>> = { insert: "c", update: "u", delete: "d" };
   const omitted = publication?.omitted.filter((operation) => !skipped.includes(letters[operation] ?? "")) ?? [];

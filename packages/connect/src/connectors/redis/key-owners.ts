@@ -1,16 +1,16 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** Which topics write the keys of each table. All tasks and connectors store that in one hash. */
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import type { Command } from "./redis-replies.ts";
 
-export const ownersKey = "samsa:topics";
+export const keyOwnersRedisKey = "samsa:topics";
 /** Ends the field of a table's second topic. */
 const second = " (second topic)";
 
 type Run = (commands: readonly Command[]) => Promise<unknown[]>;
 
 /** `keys` are `key.format` with everything but ${key} replaced. */
-export class KeyOwners {
+export class KeyPrefixOwners {
   readonly #run: Run;
   readonly #claimed = new Set<string>();
 
@@ -23,21 +23,21 @@ export class KeyOwners {
     const claim = `${topic} ${keys}`;
     if (this.#claimed.has(claim)) return undefined;
     const [, owner = topic] = await this.#runIfPermitted([
-      ["hsetnx", ownersKey, keys, topic],
-      ["hget", ownersKey, keys],
+      ["hsetnx", keyOwnersRedisKey, keys, topic],
+      ["hget", keyOwnersRedisKey, keys],
     ]);
-    if (owner !== topic) await this.#run([["hsetnx", ownersKey, keys + second, topic]]);
+    if (owner !== topic) await this.#run([["hsetnx", keyOwnersRedisKey, keys + second, topic]]);
     this.#claimed.add(claim);
     return owner === topic ? undefined : String(owner);
   }
 
   /** Returns another topic whose keys can begin like these. */
   async overlapping(keys: string, topic: string): Promise<string | undefined> {
-    const [owners = {}] = await this.#runIfPermitted([["hgetall", ownersKey]]);
-    const prefix = prefixOf(keys);
+    const [owners = {}] = await this.#runIfPermitted([["hgetall", keyOwnersRedisKey]]);
+    const prefix = keyPrefixOf(keys);
     const overlaps = (other: string): boolean => other.startsWith(prefix) || prefix.startsWith(other);
     const all = Object.entries(owners as Readonly<Record<string, string>>);
-    return all.find(([each, owner]) => owner !== topic && overlaps(prefixOf(each)))?.[1];
+    return all.find(([each, owner]) => owner !== topic && overlaps(keyPrefixOf(each)))?.[1];
   }
 
   /** Returns no replies if the user may only use the keys of its tables. */
@@ -45,16 +45,16 @@ export class KeyOwners {
     try {
       return await this.#run(commands);
     } catch (error) {
-      if (reasonOf(error).includes("NOPERM")) return [];
+      if (messageWithCauses(error).includes("NOPERM")) return [];
       throw error;
     }
   }
 }
 
-export const prefixOf = (keys: string): string => keys.split("${key}")[0] ?? "";
+export const keyPrefixOf = (keys: string): string => keys.split("${key}")[0] ?? "";
 
 /** Returns the pattern for SCAN. */
-export const patternOf = (keys: string): string =>
+export const scanPatternOf = (keys: string): string =>
   keys
     .split("${key}")
     .map((text) => text.replaceAll(/[\\*?[\]]/g, "\\$&"))

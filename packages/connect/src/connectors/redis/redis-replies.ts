@@ -19,7 +19,7 @@ const successes = {
 } as const;
 
 /** Returns the value of each reply. Throws unless every command has succeeded. */
-export function checkedReplies(commands: readonly Command[], replies: Replies | null): unknown[] {
+export function valuesOfReplies(commands: readonly Command[], replies: Replies | null): unknown[] {
   if (replies?.length !== commands.length)
     throw new Error(`Redis sent ${replies?.length ?? 0} replies for ${commands.length} commands.`);
   return commands.map(([name, key], at) => {

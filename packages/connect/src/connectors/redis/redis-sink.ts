@@ -1,18 +1,24 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `redis`: one key for each row, which holds it as JSON or as a hash. */
-import { parseExactJson, placeholderTest, printJson, textOfPlain } from "@samsa/values";
+import { parseExactJson, placeholderPredicate, printJson, printUnquoted } from "@samsa/values";
 import type { Redis } from "ioredis";
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import { hasMergedTables, mergedTables, type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
-import { missingValues, rowSettings } from "../row-changes/row-settings.ts";
-import { canCollide, sharedTable, tablesMerge } from "../row-names/collisions.ts";
-import { type Fields, type NamedChange, namedChanges, type RowWrite, rowWrites } from "../row-names/row-writes.ts";
+import { hasMergedTables, mergedTablesReason, type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
+import { missingValuesMessage, rowSettings } from "../row-changes/row-settings.ts";
+import { canTableNamesCollide, mergeTablesSetting, sharedTableMessage } from "../row-names/collisions.ts";
+import {
+  type ChangeWithRowName,
+  changesWithRowNames,
+  type Fields,
+  type RowWrite,
+  rowWrites,
+} from "../row-names/row-writes.ts";
 import { formatTableName } from "../row-names/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
 import { warnOnce } from "../warn-once.ts";
-import { KeyOwners, ownersKey, patternOf, prefixOf } from "./key-owners.ts";
-import { type Command, checkedReplies } from "./redis-replies.ts";
+import { KeyPrefixOwners, keyOwnersRedisKey, keyPrefixOf, scanPatternOf } from "./key-owners.ts";
+import { type Command, valuesOfReplies } from "./redis-replies.ts";
 import { filterRowKeys } from "./stored-rows.ts";
 
 const definitions = {
@@ -27,7 +33,7 @@ const definitions = {
     default: "${table}:${key}",
     doc: "The key of a row, with ${topic}, ${schema}, ${table} and ${key}.",
   },
-  "tables.merge": tablesMerge,
+  "tables.merge": mergeTablesSetting,
   "value.type": {
     type: "string",
     default: "json",
@@ -74,7 +80,7 @@ async function connect({ config, logger, signal }: Context): Promise<Redis> {
   } catch (error) {
     redis.disconnect();
     // The error of the call itself says no more than "Connection is closed."
-    throw new Error(`Redis cannot be reached: ${reasonOf(reason ?? error)}`);
+    throw new Error(`Redis cannot be reached: ${messageWithCauses(reason ?? error)}`);
   }
 }
 
@@ -84,13 +90,13 @@ class RedisWriter {
   readonly #isHash: boolean;
   readonly #isPlaceholder: (value: unknown) => boolean;
   readonly #warn: (text: string) => void;
-  readonly #owners = new KeyOwners((commands) => this.#run(commands));
+  readonly #owners = new KeyPrefixOwners((commands) => this.#run(commands));
 
   constructor(redis: Redis, context: Context) {
     this.#redis = redis;
     this.#context = context;
     this.#isHash = context.config["value.type"] === "hash";
-    this.#isPlaceholder = placeholderTest(context.config["unavailable.value.placeholder"]);
+    this.#isPlaceholder = placeholderPredicate(context.config["unavailable.value.placeholder"]);
     this.#warn = warnOnce(context.logger);
   }
 
@@ -98,7 +104,7 @@ class RedisWriter {
     const { "key.format": format, "decode.keys": decodesKeys } = this.#context.config;
     const changes = records.flatMap((record) => rowChangeOf(record, decodesKeys) ?? []);
     for (const change of new Map(changes.map((each) => [tableOf(each), each])).values()) await this.#claim(change);
-    let rows: NamedChange[] = [];
+    let rows: ChangeWithRowName[] = [];
     for (const change of changes) {
       if (change.isTruncate) {
         await this.#writeRows(rows);
@@ -109,17 +115,17 @@ class RedisWriter {
     await this.#writeRows(rows);
   }
 
-  async #writeRows(changes: readonly NamedChange[]): Promise<void> {
+  async #writeRows(changes: readonly ChangeWithRowName[]): Promise<void> {
     while (!(await this.#tryWrite(changes))) this.#context.signal.throwIfAborted();
   }
 
   /** Returns false if another task has written a key that two rows can have. */
-  async #tryWrite(changes: readonly NamedChange[]): Promise<boolean> {
+  async #tryWrite(changes: readonly ChangeWithRowName[]): Promise<boolean> {
     const contested = changes.flatMap(({ name, escapedName }) => (escapedName === undefined ? [] : [name]));
     if (contested.length > 0) await this.#redis.watch(contested);
     const writes = await rowWrites(changes, {
       isPlaceholder: this.#isPlaceholder,
-      onMissingValues: ({ topic }) => this.#report(missingValues(topic)),
+      onMissingValues: ({ topic }) => this.#report(missingValuesMessage(topic)),
       keepsFields: this.#isHash,
       read: (names) => this.#read(names),
     });
@@ -129,7 +135,7 @@ class RedisWriter {
       return true;
     }
     const replies = await this.#redis.multi(commands.map((command) => [...command])).exec();
-    if (replies !== null) checkedReplies(commands, replies);
+    if (replies !== null) valuesOfReplies(commands, replies);
     return replies !== null;
   }
 
@@ -147,13 +153,13 @@ class RedisWriter {
     const obstacle = await this.#obstacleTo(keys, change);
     if (obstacle !== undefined) {
       return this.#report(
-        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${obstacle}. Of the keys ${patternOf(keys)}, delete those whose rows no longer exist.`,
+        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${obstacle}. Of the keys ${scanPatternOf(keys)}, delete those whose rows no longer exist.`,
       );
     }
     let kept: string | undefined;
-    for await (const found of this.#redis.scanStream({ match: patternOf(keys), count: scannedKeys })) {
+    for await (const found of this.#redis.scanStream({ match: scanPatternOf(keys), count: scannedKeys })) {
       signal.throwIfAborted();
-      const names = (found as string[]).filter((key) => key !== ownersKey);
+      const names = (found as string[]).filter((key) => key !== keyOwnersRedisKey);
       const own = new Set(await filterRowKeys(this.#redis, names, keys));
       kept ??= names.find((name) => !own.has(name));
       await this.#run(Array.from(own, (key) => ["del", key]));
@@ -168,8 +174,9 @@ class RedisWriter {
   async #obstacleTo(keys: string, change: RowChange): Promise<string | undefined> {
     const { config, kafka } = this.#context;
     const { originalTopic: own } = change.record;
-    if (hasMergedTables(change, config["key.format"])) return mergedTables;
-    if (!/[^\w]$/.test(prefixOf(keys))) return "key.format has no prefix that ends with a separator, such as a colon";
+    if (hasMergedTables(change, config["key.format"])) return mergedTablesReason;
+    if (!/[^\w]$/.test(keyPrefixOf(keys)))
+      return "key.format has no prefix that ends with a separator, such as a colon";
     const [described] = await kafka.admin().topics.describe([own]);
     if (described?.error !== undefined) throw described.error;
     if (described?.partitions.length !== 1) return "the topic's partitions have no order among each other";
@@ -186,8 +193,8 @@ class RedisWriter {
     const keys = formatTableName(format, change);
     const topic = change.record.originalTopic;
     const other = await this.#owners.claim(keys, topic);
-    if (other !== undefined && canCollide(format, isMerged))
-      this.#report(sharedTable(`the keys ${patternOf(keys)}`, [other, topic], "key.format"));
+    if (other !== undefined && canTableNamesCollide(format, isMerged))
+      this.#report(sharedTableMessage(`the keys ${scanPatternOf(keys)}`, [other, topic], "key.format"));
   }
 
   #report(problem: string): void {
@@ -197,17 +204,17 @@ class RedisWriter {
 
   async #run(commands: readonly Command[]): Promise<unknown[]> {
     if (commands.length === 0) return [];
-    return checkedReplies(commands, await this.#redis.pipeline(commands.map((command) => [...command])).exec());
+    return valuesOfReplies(commands, await this.#redis.pipeline(commands.map((command) => [...command])).exec());
   }
 }
 
 const tableOf = ({ topic, source, record }: RowChange): string =>
   `${record.originalTopic} ${topic} ${source?.schema} ${source?.table}`;
 
-function named(change: RowChange, format: string): NamedChange[] {
+function named(change: RowChange, format: string): ChangeWithRowName[] {
   const { key, record } = change;
   if (key === undefined) throw new RecordRefused(record, "the record has no key, and each row needs one");
-  return namedChanges(change, key, (text) => formatTableName(format, change, text));
+  return changesWithRowNames(change, key, (text) => formatTableName(format, change, text));
 }
 
 /** In a hash, columns that are null have no field. */
@@ -218,7 +225,7 @@ function commandsOf({ name, document }: RowWrite, isHash: boolean): Command[] {
   const missing = entries.filter(([, value]) => value === null).map(([column]) => column);
   const texts = entries
     .filter(([, value]) => value !== null)
-    .flatMap(([column, value]) => [column, textOfPlain(value)]);
+    .flatMap(([column, value]) => [column, printUnquoted(value)]);
   const commands: Command[] = [];
   if (missing.length > 0) commands.push(["hdel", name, ...missing]);
   if (texts.length > 0) commands.push(["hset", name, ...texts]);

@@ -6,7 +6,12 @@
 import { isPlainObject, Misfit, type PlainObject, parseExactJson, printJson } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import type { Row, Value } from "./row-change.ts";
-import { namedType, orRejectRecord, typedText, withEra } from "./typed-text.ts";
+import {
+  convertOrRejectRecord,
+  formatTypedValue,
+  logicalTypeOfSchemaName,
+  toPostgresEraNotation,
+} from "./typed-text.ts";
 
 export interface Document {
   /** What `printJson` writes. */
@@ -37,9 +42,9 @@ function fieldValue({ value, schema, sourceType }: Value, name: string): unknown
 
 function jsonValue(value: unknown, schema: Schema | undefined, path: string): unknown {
   if (value === null || value === undefined) return null;
-  const type = namedType(schema);
-  const text = typedText(value, type, path);
-  if (text !== undefined) return withEra(text);
+  const type = logicalTypeOfSchemaName(schema);
+  const text = formatTypedValue(value, type, path);
+  if (text !== undefined) return toPostgresEraNotation(text);
   if (type?.kind === "json" && typeof value === "string") return parsed(value, path);
   if (Buffer.isBuffer(value)) return value.toString("base64");
   if (typeof value === "number" && !Number.isFinite(value)) return String(value);
@@ -56,7 +61,7 @@ function parsed(text: string, path: string): unknown {
   try {
     return parseExactJson(text);
   } catch {
-    return orRejectRecord(new Misfit(text, "is not valid JSON"), path);
+    return convertOrRejectRecord(new Misfit(text, "is not valid JSON"), path);
   }
 }
 

@@ -1,10 +1,10 @@
 /** What sinks make of records: envelopes, plain rows, deletes and new versions of a table. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { defaultPlaceholder, placeholderTest } from "@samsa/values";
+import { defaultPlaceholder, placeholderPredicate } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
-import { columnTypesText } from "../debezium/envelope-schema.ts";
-import { namedChanges } from "../row-names/row-writes.ts";
+import { formatSourceColumns } from "../debezium/envelope-schema.ts";
+import { changesWithRowNames } from "../row-names/row-writes.ts";
 import { documentOf, keyText } from "./document.ts";
 import { rowChangeOf } from "./row-change.ts";
 
@@ -31,7 +31,7 @@ test("a Debezium envelope is parsed as an upsert, a delete or a tombstone", () =
   assert.deepEqual(change?.source, { schema: "public", table: "items" });
   assert(change?.row !== undefined && change.key !== undefined);
   assert.equal(keyText(change.key), "1");
-  const { fields } = documentOf(change.row, placeholderTest());
+  const { fields } = documentOf(change.row, placeholderPredicate());
   assert.equal(JSON.stringify(fields), '{"id":1,"data":{"a":0.10},"day":"2026-12-20"}');
   assert.equal(changeOf(record({ id: 1 }, { before: after, after: null, source, op: "d" }))?.row, undefined);
   assert.equal(changeOf(record({ id: 1 }, null))?.row, undefined);
@@ -41,7 +41,10 @@ test("a Debezium envelope is parsed as an upsert, a delete or a tombstone", () =
 test("unchanged TOAST values are listed as missing and are not written", () => {
   const change = changeOf(record("a", { name: "x", text: defaultPlaceholder, list: [defaultPlaceholder] }));
   assert(change?.row !== undefined);
-  assert.deepEqual(documentOf(change.row, placeholderTest()), { fields: { name: "x" }, unchanged: ["text", "list"] });
+  assert.deepEqual(documentOf(change.row, placeholderPredicate()), {
+    fields: { name: "x" },
+    unchanged: ["text", "list"],
+  });
 });
 
 test("a record value without columns is rejected", () => {
@@ -56,7 +59,7 @@ test("a truncate record is not parsed as a row, and an unknown operation is reje
 });
 
 test("a column with a numeric name such as 2024 gets the right type", () => {
-  const columns = columnTypesText([
+  const columns = formatSourceColumns([
     ["id", "integer"],
     ["2024", "date"],
   ]);
@@ -93,7 +96,7 @@ test("a decoded key never deletes the row of the same text in quotes", () => {
   const all = texts.flatMap((text) => {
     const change = rowChangeOf(record(JSON.stringify(text), {}), true);
     assert(change?.key !== undefined);
-    return namedChanges(change, change.key, String);
+    return changesWithRowNames(change, change.key, String);
   });
   assert.equal(new Set(all.map(({ name }) => name)).size, all.length);
   assert.equal(all.filter(({ change }) => change.row !== undefined).length, texts.length);

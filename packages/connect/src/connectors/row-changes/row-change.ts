@@ -5,10 +5,10 @@
  * the row of its key.
  */
 import { isEnvelope, isOperation, isPlainObject, type PlainObject, type Type } from "@samsa/values";
-import { cached } from "../../connector/cached.ts";
+import { memoize } from "../../connector/cached.ts";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
-import { mergedHeader, truncateHeader } from "../../connector/truncate-header.ts";
-import { typeOfData, typesOf } from "../../connector/types.ts";
+import { mergedTablesHeader, truncateHeader } from "../../connector/truncate-header.ts";
+import { sinkRecordTypesOf, typeOfData } from "../../connector/types.ts";
 
 export interface Value {
   readonly value: unknown;
@@ -46,11 +46,11 @@ export const plainKeyColumn = "key";
 /** Throws RecordRefused if the record is no row. */
 export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange | undefined {
   const { topic, value } = record;
-  const types = typesOf(record);
+  const types = sinkRecordTypesOf(record);
   const decoded = decodesKeys ? decodedKey(record.key) : undefined;
   const given = keyOf(record.key, types.key);
   const key = decoded ?? given;
-  const isQuoted = decoded !== undefined && unquoted(record.key) !== undefined;
+  const isQuoted = decoded !== undefined && unquoteJsonString(record.key) !== undefined;
   const undecodedKey = isQuoted ? given : undefined;
   const common = {
     topic,
@@ -95,12 +95,12 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
   };
 }
 
-export const mergedTables = "the source routes several tables to that topic";
+export const mergedTablesReason = "the source routes several tables to that topic";
 
 /** Whether the target of a truncate record has rows of the topic's other tables. `format` gives the target its name. */
 export function hasMergedTables({ record, source }: RowChange, format: string): boolean {
   const isSeparate = source !== undefined && /\$\{schema\}/.test(format) && /\$\{table\}/.test(format);
-  return !isSeparate && record.headers.some(({ key }) => key === mergedHeader);
+  return !isSeparate && record.headers.some(({ key }) => key === mergedTablesHeader);
 }
 
 /** Returns the change with the columns of its key in the row, which the results of SQL queries lack. */
@@ -119,12 +119,12 @@ function keyOf({ value, schema }: Data, type: Type | undefined): Row | undefined
 /** Returns undefined if the key stays as the converter has read it. */
 function decodedKey(key: Data): Row | undefined {
   if (key.columns !== undefined) return keyOf(key.columns, typeOfData(key.columns));
-  const value = unquoted(key);
+  const value = unquoteJsonString(key);
   return value === undefined ? undefined : keyOf({ value }, undefined);
 }
 
 /** The default converter reads a JSON string as text with its quotes. */
-export function unquoted({ value }: Pick<Data, "value">): string | undefined {
+export function unquoteJsonString({ value }: Pick<Data, "value">): string | undefined {
   if (typeof value !== "string" || !value.startsWith('"') || !value.endsWith('"')) return undefined;
   try {
     return JSON.parse(value) as string;
@@ -161,7 +161,7 @@ function rowOf(
   type: Type | undefined,
   sourceTypes?: readonly string[],
 ): Row {
-  const types = type && cached(fieldTypes, type, () => typesByName(type));
+  const types = type && memoize(fieldTypes, type, () => typesByName(type));
   return new Map(
     Object.entries(fields).map(([name, value], index) => [
       name,

@@ -21,7 +21,7 @@ const endlessDate: Type = { kind: "date", encoding: "debezium" };
 const endlessTimestamp: Type = { kind: "timestamptz", digits: 3, encoding: "debezium" };
 
 /** The type that the name of a schema stands for. Debezium writes its infinities with Connect's names, too. */
-export function namedType(schema: Schema | undefined): Type | undefined {
+export function logicalTypeOfSchemaName(schema: Schema | undefined): Type | undefined {
   const name = schema?.name;
   if (name === logicalNames.date) return endlessDate;
   if (name === logicalNames.timestamp) return endlessTimestamp;
@@ -32,20 +32,20 @@ export function namedType(schema: Schema | undefined): Type | undefined {
  * Returns undefined if the value is of another type, or is text or a decimal number already. Timestamps end with Z.
  * Throws RecordRefused if the value is not valid for its type.
  */
-export function typedText(plain: unknown, declared: Type | undefined, path: string): string | undefined {
+export function formatTypedValue(plain: unknown, declared: Type | undefined, path: string): string | undefined {
   const type = declared ?? (isVariableDecimal(plain) ? variableDecimal : undefined);
   if (type === undefined || plain === null || plain === undefined) return undefined;
   if (type.kind === "decimal" || type.kind === "numeric") {
     const isBinary =
       typeof plain === "string" ? type.encoding === "bytes" : isPlainObject(plain) || Buffer.isBuffer(plain);
-    return isBinary ? textPrinter(type)(orRejectRecord(decoder(type)(plain), path)) : undefined;
+    return isBinary ? textPrinter(type)(convertOrRejectRecord(decoder(type)(plain), path)) : undefined;
   }
   if (typeof plain === "string" || !(type.kind === "date" || "digits" in type)) return undefined;
   // PostgreSQL's times include the end of the day.
   if (type.kind === "time" && plain === 86_400 * 10 ** type.digits) return timeText(plain, type.digits);
   const value = decoder(type)(plain);
   if (value instanceof Misfit && /^-?infinity$/.test(String(value.original))) return String(value.original);
-  return isoText(orRejectRecord(value, path) as Integer, type);
+  return isoText(convertOrRejectRecord(value, path) as Integer, type);
 }
 
 function isoText(value: Integer, type: DateType | TimeType): string {
@@ -54,14 +54,14 @@ function isoText(value: Integer, type: DateType | TimeType): string {
 }
 
 /** ISO 8601 has the year 0 for 1 BC, and a sign before other years outside 1 to 9999. PostgreSQL reads neither. */
-export function withEra(text: string): string {
+export function toPostgresEraNotation(text: string): string {
   const [, year, rest] = /^([+-]\d{4,}|0000)(-\d\d-\d\d.*)$/.exec(text) ?? [];
   if (year === undefined) return text;
   return Number(year) > 0 ? `${Number(year)}${rest}` : `${String(1 - Number(year)).padStart(4, "0")}${rest} BC`;
 }
 
 /** The worker finds the record by halving the batch. */
-export function orRejectRecord<Result>(result: Result | Misfit, path: string): Result {
+export function convertOrRejectRecord<Result>(result: Result | Misfit, path: string): Result {
   if (result instanceof Misfit) throw new RecordRefused(undefined, result.within(path).message);
   return result;
 }

@@ -6,18 +6,18 @@
  * does not store the topic of a row, so the status names every shared table until the user confirms the merge.
  */
 
-export const tablesMerge = {
+export const mergeTablesSetting = {
   type: "boolean",
   default: false,
   doc: "Whether several topics are meant to write to the same table. Otherwise that is reported.",
 } as const;
 
 /** A format without ${table} merges tables on purpose, and one with ${topic} separates them. */
-export function canCollide(format: string, isMerged: boolean): boolean {
+export function canTableNamesCollide(format: string, isMerged: boolean): boolean {
   return !isMerged && format.includes("${table}") && !format.includes("${topic}");
 }
 
 /** `setting`: the name of the format's setting. */
-export function sharedTable(table: string, topics: readonly string[], setting: string): string {
+export function sharedTableMessage(table: string, topics: readonly string[], setting: string): string {
   return `The topics ${topics.toSorted().join(" and ")} write to ${table}, so rows with equal keys replace each other. To separate them, use \${schema} or \${topic} in ${setting}, and reset the offsets. If they are to be merged, set tables.merge=true.`;
 }

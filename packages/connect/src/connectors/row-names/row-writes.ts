@@ -8,18 +8,18 @@
  */
 import { printJson } from "@samsa/values";
 import { documentOf, keyText } from "../row-changes/document.ts";
-import { type Row, type RowChange, unquoted } from "../row-changes/row-change.ts";
+import { type Row, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-export interface NamedChange {
+export interface ChangeWithRowName {
   readonly change: RowChange;
   readonly name: string;
   /** The name if another row has `name`; undefined if no other key has the same text. */
   readonly escapedName: string | undefined;
 }
 
-export interface RowWrite extends NamedChange {
+export interface RowWrite extends ChangeWithRowName {
   /** Undefined for a deletion. */
   readonly document: Fields | undefined;
   /** The name was free, and another key has the same text. */
@@ -44,17 +44,21 @@ const namesPerReadMax = 32;
  * Returns the change with its name. If its key has lost its quotes, the deletion of the name with them comes first, so
  * that a row of an earlier connector does not remain. `nameOf` gets the text of a key.
  */
-export function namedChanges(change: RowChange, key: Row, nameOf: (text: string) => string): NamedChange[] {
+export function changesWithRowNames(
+  change: RowChange,
+  key: Row,
+  nameOf: (text: string) => string,
+): ChangeWithRowName[] {
   const { undecodedKey } = change;
   const named = namedChange(change, key, nameOf);
   if (undecodedKey === undefined) return [named];
   // With quotes of its own, the text is the former name of another row, whose writes would delete this one.
-  if (unquoted({ value: keyText(key) }) !== undefined) return [namedChange(change, undecodedKey, nameOf)];
+  if (unquoteJsonString({ value: keyText(key) }) !== undefined) return [namedChange(change, undecodedKey, nameOf)];
   const former = namedChange({ ...change, row: undefined }, undecodedKey, nameOf);
   return former.name === named.name ? [named] : [former, named];
 }
 
-function namedChange(change: RowChange, key: Row, nameOf: (text: string) => string): NamedChange {
+function namedChange(change: RowChange, key: Row, nameOf: (text: string) => string): ChangeWithRowName {
   const values = Array.from(key, (column) => ({ type: typeof column[1].value, text: keyText(new Map([column])) }));
   const texts = values.filter(({ type }) => type === "string" || type === "object");
   const isAmbiguous = texts.length > 1 && texts.some(({ text }) => text.includes(":"));
@@ -64,12 +68,12 @@ function namedChange(change: RowChange, key: Row, nameOf: (text: string) => stri
 }
 
 /** Returns a write for each change, in the same order. */
-export async function rowWrites(changes: readonly NamedChange[], store: RowStore): Promise<RowWrite[]> {
+export async function rowWrites(changes: readonly ChangeWithRowName[], store: RowStore): Promise<RowWrite[]> {
   const rows = changes.map((named) => ({
     named,
     row: named.change.row && documentOf(named.change.row, store.isPlaceholder),
   }));
-  const stored = await readAll(
+  const stored = await readDocuments(
     store,
     rows.flatMap(({ named: { name, escapedName }, row }) => {
       if (escapedName !== undefined) return [name, escapedName];
@@ -82,7 +86,7 @@ export async function rowWrites(changes: readonly NamedChange[], store: RowStore
   return rows.map(({ named, row }) => {
     const { change, escapedName } = named;
     const isEscaped =
-      escapedName !== undefined && (owners.has(escapedName) || isOfOtherRow(owners.get(named.name), change));
+      escapedName !== undefined && (owners.has(escapedName) || belongsToOtherRow(owners.get(named.name), change));
     const name = isEscaped ? escapedName : named.name;
     if (row === undefined) {
       current.delete(name);
@@ -103,7 +107,7 @@ export async function rowWrites(changes: readonly NamedChange[], store: RowStore
 }
 
 /** Whether the document has another key with the same text. */
-export function isOfOtherRow(document: Fields | undefined, { key }: RowChange): boolean {
+export function belongsToOtherRow(document: Fields | undefined, { key }: RowChange): boolean {
   if (document === undefined || key === undefined) return false;
   const columns = Object.entries(documentOf(key).fields);
   const own = columns.map(([, value]) => comparable(value));
@@ -117,7 +121,10 @@ function comparable(value: unknown): string {
 }
 
 /** Returns the documents that exist, by their names. */
-export async function readAll(store: Pick<RowStore, "read">, names: readonly string[]): Promise<Map<string, Fields>> {
+export async function readDocuments(
+  store: Pick<RowStore, "read">,
+  names: readonly string[],
+): Promise<Map<string, Fields>> {
   const distinct = [...new Set(names)];
   const found = new Map<string, Fields>();
   for (let first = 0; first < distinct.length; first += namesPerReadMax) {

@@ -6,9 +6,9 @@
  */
 import { contentOf, type ObjectStore, ObjectStoreError } from "@samsa/env";
 import type { ConnectorContext } from "../../connector/index.ts";
-import type { definitions } from "./settings.ts";
+import type { settingDefinitions } from "./settings.ts";
 
-export interface ObjectOrigin {
+export interface ObjectSourcePartition {
   /** The topic after the transforms. */
   readonly folder: string;
   readonly topic: string;
@@ -24,17 +24,17 @@ export interface OpenStore {
 }
 
 export class ObjectNames {
-  readonly #context: ConnectorContext<typeof definitions>;
+  readonly #context: ConnectorContext<typeof settingDefinitions>;
   readonly #opened: OpenStore;
   readonly #firstIds = new Map<string, string>();
 
-  constructor(context: ConnectorContext<typeof definitions>, opened: OpenStore) {
+  constructor(context: ConnectorContext<typeof settingDefinitions>, opened: OpenStore) {
     this.#context = context;
     this.#opened = opened;
   }
 
   /** Returns the key without the suffix of the format. */
-  async keyOf({ folder, topic, topicId, partition, firstOffset }: ObjectOrigin): Promise<string> {
+  async keyOf({ folder, topic, topicId, partition, firstOffset }: ObjectSourcePartition): Promise<string> {
     const { config } = this.#context;
     const offset = String(firstOffset).padStart(config["filename.offset.zero.pad.width"], "0");
     const firstId = this.#firstIds.get(topic) ?? (await this.#firstIdOf(topic, topicId));

@@ -5,7 +5,7 @@
  * committed when the object is complete, and before the partition's next one is written. So every record is there once.
  */
 import { contentOf, hasParentSegment, type ObjectStore } from "@samsa/env";
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import {
   type PartitionOffset,
   RecordRefused,
@@ -15,9 +15,9 @@ import {
   type SinkRecord,
   sink,
 } from "../../connector/index.ts";
-import { ObjectNames, type ObjectOrigin, type OpenStore } from "./object-names.ts";
+import { ObjectNames, type ObjectSourcePartition, type OpenStore } from "./object-names.ts";
 import { type ObjectFormat, objectFormatOf } from "./object-rows.ts";
-import { definitions, rules } from "./settings.ts";
+import { settingDefinitions, settingRules } from "./settings.ts";
 import { openStore, validateObjectStore } from "./store-location.ts";
 
 /** When the records that wait in memory exceed this, the largest object is written early. */
@@ -25,9 +25,9 @@ const waitingBytesMax = 256 * 1024 * 1024;
 /** How often objects are looked for whose time has come. */
 const lookMs = 1000;
 
-type Context = SinkContext<typeof definitions>;
+type Context = SinkContext<typeof settingDefinitions>;
 
-interface OpenObject extends ObjectOrigin {
+interface OpenObject extends ObjectSourcePartition {
   readonly firstTimestampMs: number;
   readonly sinceMs: number;
   readonly rows: string[];
@@ -36,8 +36,8 @@ interface OpenObject extends ObjectOrigin {
 }
 
 export const s3Sink: SinkConnector = sink({
-  config: definitions,
-  rules,
+  config: settingDefinitions,
+  rules: settingRules,
   doc: "Writes topics to S3 objects or to files in a folder.",
   commitsOffsets: true,
   check: validateObjectStore,
@@ -110,7 +110,7 @@ class S3Objects {
   };
 
   readonly #failed = (error: unknown): void => {
-    if (!this.#isAway) this.#context.logger.warn(`An object is not written yet: ${reasonOf(error)}`);
+    if (!this.#isAway) this.#context.logger.warn(`An object is not written yet: ${messageWithCauses(error)}`);
     this.#isAway = true;
   };
 

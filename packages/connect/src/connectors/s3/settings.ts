@@ -7,7 +7,7 @@ const lastName = (name: string): string => name.slice(name.lastIndexOf(".") + 1)
 const wrongKeyPart = (part: string): string | undefined =>
   hasParentSegment(part) ? "The names of objects cannot have .. as a folder." : undefined;
 
-export const definitions = {
+export const settingDefinitions = {
   url: {
     type: "string",
     optional: true,
@@ -172,7 +172,7 @@ export const definitions = {
   },
 } as const;
 
-export const rules: SettingRules = {
+export const settingRules: SettingRules = {
   ignored: [
     ...["storage.class", "s3.part.size", "s3.part.retries", "s3.retry.backoff.ms", "s3.http.*", "s3.wan.mode"],
     ...["schema.compatibility", "schemas.cache.config", "retry.backoff.ms", "enhanced.avro.schema.support"],
@@ -193,7 +193,7 @@ export const rules: SettingRules = {
   },
 };
 
-export type S3Settings = Settings<typeof definitions>;
+export type S3Settings = Settings<typeof settingDefinitions>;
 
 export function isCsv(config: S3Settings): boolean {
   return lastName(config["format.class"]) === "CsvFormat";

@@ -1,11 +1,11 @@
 /** Opens the store that the settings name. */
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import type { ConnectorContext, SettingError } from "../../connector/index.ts";
 import { ConfigurationRefused } from "../../connector/index.ts";
 import type { OpenStore } from "./object-names.ts";
-import type { definitions } from "./settings.ts";
+import type { settingDefinitions } from "./settings.ts";
 
-type Context = ConnectorContext<typeof definitions>;
+type Context = ConnectorContext<typeof settingDefinitions>;
 
 export async function openStore({ config, openObjectStore }: Context): Promise<OpenStore> {
   const { url, "s3.bucket.name": named } = config;
@@ -32,6 +32,6 @@ export async function validateObjectStore(context: Context): Promise<readonly Se
     for await (const _ of store.list(`${prefix}${context.config["topics.dir"]}/`)) break;
     return [];
   } catch (error) {
-    return [{ setting, message: reasonOf(error) }];
+    return [{ setting, message: messageWithCauses(error) }];
   }
 }

@@ -1,13 +1,13 @@
 /** The converters for the formats of a schema registry. */
 import type { Settings } from "../../connector/index.ts";
-import { type ConverterPlugin, type ConverterUse, converterPlugin } from "../converter.ts";
+import { type ConverterContext, type ConverterPlugin, converterPlugin } from "../converter.ts";
 import { RegistryConverter } from "./registry-converter.ts";
 import { registryOptionsIn, registryRules, registrySettings, strategyNamed } from "./registry-settings.ts";
 import type { RegistryFormat } from "./schema-writers.ts";
 
 function converterFor(
   config: Settings<typeof registrySettings>,
-  use: ConverterUse,
+  use: ConverterContext,
   format: Pick<RegistryFormat, "type"> & Partial<RegistryFormat>,
 ): RegistryConverter {
   const strategy = config[use.isKey ? "key.subject.name.strategy" : "value.subject.name.strategy"];

@@ -5,7 +5,7 @@
 import { isExactNumber, isMap } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
 import { logicalNames, timestampSchema } from "../../connector/logical-names.ts";
-import { entriesIn, isDate, misfit } from "../value-changes.ts";
+import { isDate, mapEntriesOf, misfitError } from "../value-changes.ts";
 
 const depthMax = 50;
 const optional = true;
@@ -37,7 +37,7 @@ function among(known: Schema | undefined, types: readonly Schema["type"][], type
 
 function structWith(known: Schema | undefined, value: object, depth: number): Schema {
   if (known?.type === "map") {
-    const values = entriesIn(value).reduce<Schema | undefined>(
+    const values = mapEntriesOf(value).reduce<Schema | undefined>(
       (schema, [, each]) => widenSchema(schema, each, depth + 1),
       known.values,
     );
@@ -46,8 +46,8 @@ function structWith(known: Schema | undefined, value: object, depth: number): Sc
   const before = known?.type === "struct" ? (known.fields ?? []) : [];
   const fields = new Map<string, SchemaField>(before.map((field) => [field.field, field]));
   let hasChanged = known?.type !== "struct";
-  if (Symbol.iterator in value && !isMap(value)) misfit([...(value as Iterable<unknown>)], "is not an array");
-  for (const [key, each] of entriesIn(value)) {
+  if (Symbol.iterator in value && !isMap(value)) misfitError([...(value as Iterable<unknown>)], "is not an array");
+  for (const [key, each] of mapEntriesOf(value)) {
     const field = String(key);
     const present = fields.get(field);
     // Null says nothing about the type.

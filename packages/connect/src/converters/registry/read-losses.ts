@@ -1,7 +1,7 @@
-/** Finds what `readerOf` leaves out of a value: properties that the schema does not name, and parts of a millisecond. */
+/** Finds what `registryValueReader` leaves out of a value: properties that the schema does not name, and parts of a millisecond. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { fieldOf, isPlainObject } from "@samsa/values";
-import { entriesIn } from "../value-changes.ts";
+import { mapEntriesOf } from "../value-changes.ts";
 import { physicalTypeOf } from "./registry-types.ts";
 
 /** Returns the first loss, as the object of a sentence. */
@@ -10,13 +10,13 @@ type FindLoss = (plain: unknown) => string | undefined;
 const nameLengthMax = 100;
 
 /** `isOpen`: values can have other properties than their type. Returns undefined if no value of the type loses anything. */
-export function lossFinder(given: AnnotatedType, isOpen: boolean, path = ""): FindLoss | undefined {
+export function conversionLossCheck(given: AnnotatedType, isOpen: boolean, path = ""): FindLoss | undefined {
   const type = physicalTypeOf(given);
   if (type.kind === "struct") {
     const prefix = path === "" ? "" : `${path}.`;
     const names = new Set(type.fields.map(({ name, property = name }) => property));
     const fields = type.fields.flatMap(({ name, property = name, type }) => {
-      const find = lossFinder(type, isOpen, prefix + name);
+      const find = conversionLossCheck(type, isOpen, prefix + name);
       return find === undefined ? [] : [{ property, find }];
     });
     if (!isOpen && fields.length === 0) return undefined;
@@ -28,11 +28,11 @@ export function lossFinder(given: AnnotatedType, isOpen: boolean, path = ""): Fi
     };
   }
   if (type.kind === "list" || type.kind === "map") {
-    const find = lossFinder(type.kind === "list" ? type.items : type.values, isOpen, path);
+    const find = conversionLossCheck(type.kind === "list" ? type.items : type.values, isOpen, path);
     if (find === undefined) return undefined;
     return (plain) => {
       if (typeof plain !== "object" || plain === null) return undefined;
-      if (!Array.isArray(plain)) return firstOf(entriesIn(plain), ([, value]) => find(value));
+      if (!Array.isArray(plain)) return firstOf(mapEntriesOf(plain), ([, value]) => find(value));
       return firstOf(plain, (item) => find(type.kind === "list" ? item : item.value));
     };
   }

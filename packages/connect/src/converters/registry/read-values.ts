@@ -1,11 +1,11 @@
 /** Turns the values of the registry's codecs into Connect's. Throws MisfitError. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { decoder, isExactNumber, orThrow, shortestFloat32, textOfPlain } from "@samsa/values";
+import { decoder, isExactNumber, orThrow, printUnquoted, shortestFloat32 } from "@samsa/values";
 import { decimalAtScale, decimalOfBytes } from "../decimals.ts";
-import { bytesIn, entriesIn, listMapper, structMapper, type ValueMapper } from "../value-changes.ts";
+import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "../value-changes.ts";
 import { physicalTypeOf, typeOfValues } from "./registry-types.ts";
 
-export function readerOf(type: AnnotatedType): ValueMapper {
+export function registryValueReader(type: AnnotatedType): ValueMapper {
   const change = presentReaderOf(physicalTypeOf(type));
   return (value) => (value === null || value === undefined ? null : change(value));
 }
@@ -16,24 +16,28 @@ function presentReaderOf(type: AnnotatedType): ValueMapper {
   switch (type.kind) {
     case "struct":
       return structMapper(
-        type.fields.map(({ name, property = name, type }) => ({ from: property, to: name, change: readerOf(type) })),
+        type.fields.map(({ name, property = name, type }) => ({
+          from: property,
+          to: name,
+          change: registryValueReader(type),
+        })),
       );
     case "list":
-      return listMapper(readerOf(type.items));
+      return listMapper(registryValueReader(type.items));
     case "map": {
-      const read = readerOf(type.values);
+      const read = registryValueReader(type.values);
       const entriesOf = (value: unknown): (readonly [unknown, unknown])[] =>
-        Array.isArray(value) ? value.map((entry) => [entry.key, entry.value]) : entriesIn(value);
-      return (value) => Object.fromEntries(entriesOf(value).map(([key, item]) => [textOfPlain(key), read(item)]));
+        Array.isArray(value) ? value.map((entry) => [entry.key, entry.value]) : mapEntriesOf(value);
+      return (value) => Object.fromEntries(entriesOf(value).map(([key, item]) => [printUnquoted(key), read(item)]));
     }
     case "decimal": {
       // The declared precision is not checked, because the text has room for all digits.
       const { scale, encoding } = type;
       if (encoding === "message") return presentReaderOf({ kind: "numeric", encoding });
-      return (value) => (encoding === "bytes" ? decimalOfBytes(bytesIn(value), scale) : decimalAtScale(value, scale));
+      return (value) => (encoding === "bytes" ? decimalOfBytes(toBytes(value), scale) : decimalAtScale(value, scale));
     }
     case "bytes":
-      return type.encoding === "wrapper" ? same : bytesIn;
+      return type.encoding === "wrapper" ? same : toBytes;
     case "float32":
     case "float64":
       return (value) => {

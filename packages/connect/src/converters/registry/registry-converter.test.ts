@@ -5,7 +5,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
 import { decoder } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../../connector/index.ts";
-import { typesOf } from "../../connector/types.ts";
+import { sinkRecordTypesOf } from "../../connector/types.ts";
 import { DeclaredTypesReader, TypesHeaders } from "../../tasks/types-header.ts";
 import { type Converter, ConverterUnavailableError } from "../converter.ts";
 import { registryConverters } from "./index.ts";
@@ -213,7 +213,7 @@ for (const name of ["avro", "protobuf", "json-schema"])
     const header = new TypesHeaders({ converters, own: {} }).of({ topic, key: { value: null }, value });
     const read = await converter.fromBytes(topic, await converter.toBytes(topic, value));
     const typed = new DeclaredTypesReader().apply(header?.value, topic, { value: null }, read);
-    assert.deepEqual(decoder(typesOf(typed).value!)(typed.value.value), [1230n, new Map([["vat", 1n]])]);
+    assert.deepEqual(decoder(sinkRecordTypesOf(typed).value!)(typed.value.value), [1230n, new Map([["vat", 1n]])]);
   });
 
 test("dropping a property unknown to the JSON Schema, or microseconds of Protobuf timestamps, is reported", async () => {

@@ -5,11 +5,11 @@ import { registrySettings as optionsOf, RegistryApi, type RegistryOptions } from
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
 import { decodeIndexes, readSchemaPrefix, registryValue, SchemaStore } from "@samsa/registry/values";
 import { parseLosslessJson } from "@samsa/values";
-import { cached } from "../../connector/cached.ts";
+import { memoize } from "../../connector/cached.ts";
 import type { Data } from "../../connector/index.ts";
-import type { Converter, ConverterUse } from "../converter.ts";
-import { lossFinder } from "./read-losses.ts";
-import { readerOf } from "./read-values.ts";
+import type { Converter, ConverterContext } from "../converter.ts";
+import { conversionLossCheck } from "./read-losses.ts";
+import { registryValueReader } from "./read-values.ts";
 import { retryOptions } from "./registry-settings.ts";
 import { schemaOfType, typeOfValues } from "./registry-types.ts";
 import { orUnavailableError, SchemaWriters, type SchemaWritersOptions } from "./schema-writers.ts";
@@ -24,7 +24,7 @@ export class RegistryConverter implements Converter {
   readonly #writers: SchemaWriters;
   readonly #readers = new Map<string, Reader>();
 
-  constructor(options: Omit<SchemaWritersOptions, "isKey" | "schemas">, { isKey, world }: ConverterUse) {
+  constructor(options: Omit<SchemaWritersOptions, "isKey" | "schemas">, { isKey, world }: ConverterContext) {
     const logger = loggerOf({ logger: world.logger });
     const registry: RegistryOptions = { ...options.registry, world, logger };
     this.structs = { hasSchema: true, decimals: options.format.decimals };
@@ -54,15 +54,15 @@ export class RegistryConverter implements Converter {
     const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);
     const message = source.schemaType === "PROTOBUF" ? decodeIndexes(rest).indexes : undefined;
     const create = (): Reader => readerFor(typeOfSchema(source, message), source.schemaType === "JSON");
-    return cached(this.#readers, `${key} ${message ?? ""}`, create)(plain);
+    return memoize(this.#readers, `${key} ${message ?? ""}`, create)(plain);
   }
 }
 
 /** If Connect has no schema for a field, such as a union, that field is left as it is, and the others keep their types. */
 function readerFor(type: AnnotatedType, isOpen: boolean): Reader {
-  const [schema, change] = [schemaOfType(type), readerOf(type)];
+  const [schema, change] = [schemaOfType(type), registryValueReader(type)];
   const described = schema === undefined ? { schema, logical: typeOfValues(type) } : { schema };
-  const findLoss = lossFinder(type, isOpen);
+  const findLoss = conversionLossCheck(type, isOpen);
   return (plain) => {
     const data = { ...described, value: change(plain) };
     const loss = findLoss?.(plain);

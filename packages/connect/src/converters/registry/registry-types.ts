@@ -108,7 +108,7 @@ function scalarSchemaOf(type: ScalarType): Schema {
   return /^u/.test(type.kind) ? { type: schemaType, logical } : { type: schemaType };
 }
 
-/** The type of the values that `readerOf` returns. */
+/** The type of the values that `registryValueReader` returns. */
 export function typeOfValues(type: AnnotatedType): Type {
   switch (type.kind) {
     case "struct":

@@ -5,15 +5,15 @@
 import { KafkaError, type ValueType } from "@samsa/client";
 import { Registry } from "@samsa/registry";
 import { RegistryError, type RegistryOptions } from "@samsa/registry/api";
-import { omitNulls, plainName, schemaText, typeOfSchema } from "@samsa/registry/types";
+import { omitNulls, sanitizeName, schemaText, typeOfSchema } from "@samsa/registry/types";
 import type { SchemaStore } from "@samsa/registry/values";
-import { reasonOf } from "../../connect-error.ts";
+import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
 import { ConverterUnavailableError } from "../converter.ts";
 import { widenSchema } from "./inferred-schema.ts";
 import { retryOptions, type SubjectStrategy } from "./registry-settings.ts";
 import { registryTypeOf, schemaOfType } from "./registry-types.ts";
-import { writerOf } from "./written-values.ts";
+import { registryValueWriter } from "./written-values.ts";
 
 export interface RegistryFormat {
   readonly type: "AVRO" | "JSON" | "PROTOBUF";
@@ -72,7 +72,7 @@ export class SchemaWriters {
       isClosed: !format.isOpen || isInferred,
     });
     const source = { schemaType: format.type, schema: text, references: [], dependencies: new Map() };
-    const change = writerOf(schema, typeOfSchema(source), replacesNull);
+    const change = registryValueWriter(schema, typeOfSchema(source), replacesNull);
     return this.#keep(topic, schema, change, await this.#typeOf(subject, text));
   }
 
@@ -84,7 +84,7 @@ export class SchemaWriters {
     const type = stored && typeOfSchema(stored.source);
     const schema = type && schemaOfType(type);
     if (type !== undefined && schema !== undefined) {
-      const [change, omit] = [writerOf(schema, type, this.#options.replacesNull), omitNulls(type)];
+      const [change, omit] = [registryValueWriter(schema, type, this.#options.replacesNull), omitNulls(type)];
       this.#keep(topic, schema, (value) => omit(change(value)), await this.#typeOf(subject, undefined));
     }
     this.#inferred.set(topic, schema);
@@ -109,7 +109,7 @@ export class SchemaWriters {
     const { strategy, isKey } = this.#options;
     if (strategy === "TopicNameStrategy") return `${topic}-${isKey ? "key" : "value"}`;
     if (schema?.name === undefined) throw new Error(`The record's schema has no name, which ${strategy} needs.`);
-    const record = schema.name.split(".").map(plainName).join(".");
+    const record = schema.name.split(".").map(sanitizeName).join(".");
     return strategy === "RecordNameStrategy" ? record : `${topic}-${record}`;
   }
 }
@@ -128,7 +128,7 @@ export async function orUnavailableError<Result>(pending: Promise<Result>): Prom
     return await pending;
   } catch (error) {
     if ((RegistryError.is(error) && refusals.has(statusOf(error))) || KafkaError.is(error)) throw error;
-    throw new ConverterUnavailableError(reasonOf(error), { cause: error });
+    throw new ConverterUnavailableError(messageWithCauses(error), { cause: error });
   }
 }
 

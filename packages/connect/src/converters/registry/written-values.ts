@@ -2,13 +2,13 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { decoder, encoder, isExactNumber, orThrow, type Type } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
-import { entriesIn, listMapper, structMapper, timeMapper, type ValueMapper } from "../value-changes.ts";
+import { listMapper, mapEntriesOf, structMapper, timeMapper, type ValueMapper } from "../value-changes.ts";
 import { physicalTypeOf, typeOfValues } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
 
 /** `type` is that of the registered schema. `replacesNull`: a field that is null gets its default. */
-export function writerOf(schema: Schema, type: AnnotatedType, replacesNull: boolean): ValueMapper {
+export function registryValueWriter(schema: Schema, type: AnnotatedType, replacesNull: boolean): ValueMapper {
   const change = presentWriterOf(schema, physicalTypeOf(type), replacesNull);
   return (value) => {
     const given = value === undefined || (value === null && replacesNull) ? (schema.default ?? null) : value;
@@ -28,18 +28,18 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, replacesNull: bool
         (schema.fields ?? []).map((field, index) => {
           const written = type.fields[index];
           if (written === undefined) throw new Error(`The schema has no field ${field.field}.`);
-          const change = writerOf(field, written.type, replacesNull);
+          const change = registryValueWriter(field, written.type, replacesNull);
           return { from: field.field, to: written.property ?? written.name, change };
         }),
       );
     case "list":
-      return listMapper(writerOf(schema.items ?? text, type.items, replacesNull));
+      return listMapper(registryValueWriter(schema.items ?? text, type.items, replacesNull));
     case "map": {
-      const change = writerOf(schema.values ?? text, type.values, replacesNull);
+      const change = registryValueWriter(schema.values ?? text, type.values, replacesNull);
       if (type.encoding !== "entries")
-        return (value) => Object.fromEntries(entriesIn(value).map(([key, each]) => [key, change(each)]));
+        return (value) => Object.fromEntries(mapEntriesOf(value).map(([key, each]) => [key, change(each)]));
       const keyOf = encoding(type.keys, type.keys);
-      return (value) => entriesIn(value).map(([key, each]) => ({ key: keyOf(key), value: change(each) }));
+      return (value) => mapEntriesOf(value).map(([key, each]) => ({ key: keyOf(key), value: change(each) }));
     }
     case "decimal":
     case "numeric":

@@ -10,7 +10,7 @@ const fourYearsDays = 1461;
 export const modulo = (value: number, divisor: number): number => ((value % divisor) + divisor) % divisor;
 
 /** Returns the days since 1970. A month or a day outside its range carries over. */
-export function hybridDays(givenYear: number, givenMonth: number, day: number): number {
+export function epochDayOfHybridDate(givenYear: number, givenMonth: number, day: number): number {
   const year = givenYear + Math.floor((givenMonth - 1) / 12);
   const month = modulo(givenMonth - 1, 12) + 1;
   const gregorian = (epochDayOf(year, month, 1) ?? Number.NaN) + day - 1;
@@ -20,7 +20,11 @@ export function hybridDays(givenYear: number, givenMonth: number, day: number): 
   return Math.floor((marchYear * fourYearsDays) / 4) + beforeMonth + day - 1 - julianEpochDays;
 }
 
-export function hybridDate(days: number): { readonly year: number; readonly month: number; readonly day: number } {
+export function hybridDateOfEpochDay(days: number): {
+  readonly year: number;
+  readonly month: number;
+  readonly day: number;
+} {
   if (days >= firstGregorianDay) return dateOfEpochDay(days);
   const marchYear = Math.floor((4 * (days + julianEpochDays) + 3) / fourYearsDays);
   const dayOfYear = days + julianEpochDays - Math.floor((marchYear * fourYearsDays) / 4);

@@ -3,7 +3,7 @@
  * ignored, and a time without a zone is in UTC.
  */
 import { type DatePattern, monthNames, type PatternField, weekdayNames } from "./date-pattern.ts";
-import { dayMs, hybridDate, hybridDays, modulo, weekdayOf, weekStart } from "./hybrid-calendar.ts";
+import { dayMs, epochDayOfHybridDate, hybridDateOfEpochDay, modulo, weekdayOf, weekStart } from "./hybrid-calendar.ts";
 
 /** By pattern letter, in the order in which they were read. `z` is the offset in minutes. */
 type Fields = Map<string, number>;
@@ -48,7 +48,7 @@ function fieldIn(text: string, field: PatternField, hasFixedWidth: boolean, nowM
   let value = Number(isFraction ? digits.slice(0, 3).padEnd(3, "0") : digits);
   if ((letter === "h" && value === 12) || (letter === "k" && value === 24)) value = 0;
   if ((letter === "y" || letter === "Y") && count <= 2 && /^\d\d$/.test(digits)) {
-    const earliest = hybridDate(Math.floor(nowMs / dayMs)).year - 80;
+    const earliest = hybridDateOfEpochDay(Math.floor(nowMs / dayMs)).year - 80;
     value = earliest + modulo(value - earliest, 100);
   }
   return [letter === "u" ? modulo(value, 7) : value, digits.length];
@@ -96,9 +96,9 @@ function lastOf(fields: Fields, ways: readonly string[]): string | undefined {
 function daysOf(fields: Fields): number {
   const get = (letter: string, otherwise = 1): number => fields.get(letter) ?? otherwise;
   const inWeek = (first: number, week: number): number => weekStart(first) + (week - 1) * 7 + get("E", 0);
-  if (lastOf(fields, ["y", "Y"]) === "Y") return inWeek(hybridDays(get("Y"), 1, 1), get("w"));
+  if (lastOf(fields, ["y", "Y"]) === "Y") return inWeek(epochDayOfHybridDate(get("Y"), 1, 1), get("w"));
   const year = get("G") === 0 ? 1 - get("y", 1970) : get("y", 1970);
-  const first = hybridDays(year, get("M"), 1);
+  const first = epochDayOfHybridDate(year, get("M"), 1);
   switch ((lastOf(fields, ["d", "WE", "FE", "D", "wE"]) ?? lastOf(fields, ["W", "F", "E", "w"]))?.[0]) {
     case "W":
       return inWeek(first, get("W"));
@@ -106,11 +106,11 @@ function daysOf(fields: Fields): number {
     case "E":
       return first + modulo(get("E", 0) - weekdayOf(first), 7) + (get("F") - 1) * 7;
     case "D":
-      return hybridDays(year, 1, get("D"));
+      return epochDayOfHybridDate(year, 1, get("D"));
     case "w":
-      return inWeek(hybridDays(year, 1, 1), get("w"));
+      return inWeek(epochDayOfHybridDate(year, 1, 1), get("w"));
     default:
-      return hybridDays(year, get("M"), get("d"));
+      return epochDayOfHybridDate(year, get("M"), get("d"));
   }
 }
 

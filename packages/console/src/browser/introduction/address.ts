@@ -1,10 +1,10 @@
 /** The chapter and the run in the URL: `#log?seed=1&did=1200.append.time`. It also works without a server. */
-export interface RunAddress {
+export interface RunUrlState {
   readonly seed: number;
   readonly did: string;
 }
 
-export function addressOfRun(): RunAddress {
+export function runUrlOf(): RunUrlState {
   const [, seed = "1", did = ""] = /\?seed=(\d{1,15})&did=(.*)$/.exec(location.hash) ?? [];
   return { seed: Number(seed), did };
 }

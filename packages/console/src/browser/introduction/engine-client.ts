@@ -1,6 +1,6 @@
 /** The page's client of the engine. The worker answers requests in order. */
 import type { EngineRequest, EngineResponse } from "../../engine/index.ts";
-import type { FromEngine } from "./engine-worker.ts";
+import type { EngineMessage } from "./engine-worker.ts";
 
 /** The offline version embeds the engine in the page, because browsers do not load workers from files. */
 const embedded = document.getElementById("engine-script")?.textContent;
@@ -16,7 +16,7 @@ export class EngineClient {
   readonly #waiting: PromiseWithResolvers<EngineResponse>[] = [];
 
   constructor() {
-    this.#worker.addEventListener("message", ({ data }: MessageEvent<FromEngine>) => {
+    this.#worker.addEventListener("message", ({ data }: MessageEvent<EngineMessage>) => {
       const asked = this.#waiting.shift();
       if ("answer" in data) asked?.resolve(data.answer);
       else asked?.reject(new Error(data.problem));

@@ -4,12 +4,12 @@ import "./introduction.css";
 import { chapterOf } from "./address.ts";
 import { FigureElement } from "./figure/figure.ts";
 import { isMotionOff, showMotion, switchMotion } from "./motion.ts";
-import { OwnClusterElement } from "./own-cluster.ts";
-import { OwnDiskElement } from "./own-disk.ts";
+import { LiveClusterElement } from "./own-cluster.ts";
+import { LiveDiskElement } from "./own-disk.ts";
 
 customElements.define("samsa-figure", FigureElement);
-customElements.define("samsa-own-cluster", OwnClusterElement);
-customElements.define("samsa-own-disk", OwnDiskElement);
+customElements.define("samsa-own-cluster", LiveClusterElement);
+customElements.define("samsa-own-disk", LiveDiskElement);
 
 function openChapter(): void {
   const wanted = chapterOf(location.hash);

@@ -10,7 +10,7 @@ import { isOffline } from "./engine-client.ts";
 const topic = "words";
 const group = "me";
 
-export class OwnClusterElement extends HTMLElement {
+export class LiveClusterElement extends HTMLElement {
   readonly #answer = element("div", { className: "written", role: "status" });
 
   connectedCallback(): void {

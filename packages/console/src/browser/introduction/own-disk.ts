@@ -6,7 +6,7 @@ import { type ApiResult, callApi } from "../console/api.ts";
 import { button, element } from "./element.ts";
 import { isOffline } from "./engine-client.ts";
 
-export class OwnDiskElement extends HTMLElement {
+export class LiveDiskElement extends HTMLElement {
   readonly #answer = element("div", { role: "status" });
 
   async connectedCallback(): Promise<void> {

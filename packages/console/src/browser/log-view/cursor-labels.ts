@@ -1,14 +1,14 @@
 /** Places the labels of cursors below a log. Cursors whose labels would overlap share one. */
-import type { ShownCursor } from "./shown-log.ts";
+import type { CursorViewModel } from "./shown-log.ts";
 
 export interface CursorPosition {
-  readonly cursor: ShownCursor;
+  readonly cursor: CursorViewModel;
   /** Pixels from the left edge of the log. */
   readonly place: number;
 }
 
 export interface CursorLabel {
-  readonly cursors: readonly ShownCursor[];
+  readonly cursors: readonly CursorViewModel[];
   readonly text: string;
   /** The left edge of the label, in pixels from that of the log. */
   readonly left: number;
@@ -58,14 +58,14 @@ function rightOf({ left, text, cursors }: CursorLabel): number {
   return left + widthOf(text, cursors.length);
 }
 
-function textOf(cursors: readonly ShownCursor[]): string {
+function textOf(cursors: readonly CursorViewModel[]): string {
   if (cursors.length > namesMax) return `${cursors.length} readers`;
   return cursors.map(({ name, note }) => (note === undefined ? name : `${name} ${note}`)).join(", ");
 }
 
 function widthOf(text: string, cursors: number): number {
-  return text.length * letterPixels + Math.min(cursors, dotsMax) * dotPixels + framePixels;
+  return text.length * letterPixels + Math.min(cursors, colorDotsMax) * dotPixels + framePixels;
 }
 
 /** More colour dots than this do not fit into a label. */
-export const dotsMax = 6;
+export const colorDotsMax = 6;

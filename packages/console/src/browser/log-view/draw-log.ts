@@ -1,7 +1,7 @@
 /** Draws a log as a strip on a canvas: single records if they fit, or else its segment files. */
 import { kindColor, type Palette } from "./palette.ts";
 import { firstOffset, offsetToX, pixelsPerRecord, type Scale } from "./scale.ts";
-import type { ShownLog } from "./shown-log.ts";
+import type { LogViewModel } from "./shown-log.ts";
 
 export interface Box {
   readonly left: number;
@@ -10,7 +10,7 @@ export interface Box {
 }
 
 /** Newly arrived records, and the strength of their highlight: 1 is new, 0 is old. */
-export interface Arrival {
+export interface NewRecordsHighlight {
   readonly from: number;
   readonly to: number;
   readonly freshness: number;
@@ -18,9 +18,9 @@ export interface Arrival {
 
 /** A log as drawn in one frame. While records arrive, `end` is animated towards the actual end. */
 export interface DrawnLog {
-  readonly log: ShownLog;
+  readonly log: LogViewModel;
   readonly end: number;
-  readonly arrivals: readonly Arrival[];
+  readonly arrivals: readonly NewRecordsHighlight[];
 }
 
 type Context = CanvasRenderingContext2D;

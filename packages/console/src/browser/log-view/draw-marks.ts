@@ -8,7 +8,7 @@ export function recordBox(offset: number, { log, end }: DrawnLog, scale: Scale):
   return { left, width: Math.max(2, pixelsPerRecord(scale)) };
 }
 
-export function drawPointed(
+export function drawHoveredRecord(
   context: CanvasRenderingContext2D,
   strip: Box,
   record: { readonly left: number; readonly width: number },
@@ -25,7 +25,7 @@ export function timeMarkerX({ log, end }: DrawnLog, scale: Scale): number {
 }
 
 /** One line through all logs, at their offsets for the same time. */
-export function drawMoment(context: CanvasRenderingContext2D, places: readonly Box[], color: string): void {
+export function drawTimeMarker(context: CanvasRenderingContext2D, places: readonly Box[], color: string): void {
   context.strokeStyle = color;
   for (const [at, { left, top, height }] of places.entries()) {
     const before = places[at - 1];

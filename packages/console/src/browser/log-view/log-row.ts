@@ -1,8 +1,8 @@
 /** One log of a view: its name, the space for its strip, its cursor labels, and its facts. */
-import { type CursorLabel, dotsMax, labelsOf } from "./cursor-labels.ts";
-import type { Arrival, DrawnLog } from "./draw-log.ts";
+import { type CursorLabel, colorDotsMax, labelsOf } from "./cursor-labels.ts";
+import type { DrawnLog, NewRecordsHighlight } from "./draw-log.ts";
 import { offsetToX, type Scale } from "./scale.ts";
-import type { ShownCursor, ShownLog } from "./shown-log.ts";
+import type { CursorViewModel, LogViewModel } from "./shown-log.ts";
 
 /** How long new records are highlighted. */
 const freshMs = 1600;
@@ -22,15 +22,15 @@ export class LogRow {
   readonly #labels = elementOf("div", "log-cursors");
   readonly #facts = elementOf("div", "log-facts");
   readonly #sentence = elementOf("span", "hidden-text");
-  readonly #pick: (cursor: ShownCursor) => void;
-  #log: ShownLog;
+  readonly #pick: (cursor: CursorViewModel) => void;
+  #log: LogViewModel;
   #waves: Wave[] = [];
   /** The start of the animation towards the actual end. */
   #from: number;
   #sinceMs = Number.NEGATIVE_INFINITY;
   #labelsShown = "";
 
-  constructor(log: ShownLog, pick: (cursor: ShownCursor) => void) {
+  constructor(log: LogViewModel, pick: (cursor: CursorViewModel) => void) {
     this.#log = log;
     this.#from = log.end;
     this.#pick = pick;
@@ -40,11 +40,11 @@ export class LogRow {
     this.#write();
   }
 
-  get log(): ShownLog {
+  get log(): LogViewModel {
     return this.#log;
   }
 
-  show(log: ShownLog, nowMs: number, moveMs: number): void {
+  show(log: LogViewModel, nowMs: number, moveMs: number): void {
     const before = this.#log;
     if (log.end !== before.end) {
       const isLonger = log.end > before.end && moveMs > 0;
@@ -60,7 +60,7 @@ export class LogRow {
   drawnAt(nowMs: number, moveMs: number): DrawnLog {
     this.#waves = this.#waves.filter(({ atMs }) => nowMs - atMs < freshMs);
     const arrivals = this.#waves.map(
-      ({ from, to, atMs }): Arrival => ({ from, to, freshness: 1 - Math.max(0, nowMs - atMs) / freshMs }),
+      ({ from, to, atMs }): NewRecordsHighlight => ({ from, to, freshness: 1 - Math.max(0, nowMs - atMs) / freshMs }),
     );
     return { log: this.#log, end: this.#endAt(nowMs, moveMs), arrivals };
   }
@@ -97,7 +97,7 @@ export class LogRow {
     button.className = "log-cursor";
     button.tabIndex = -1;
     button.title = cursors.map(({ name, offset, note = "" }) => `${name} ${note}, next offset ${offset}`).join("\n");
-    for (const { kind } of cursors.slice(0, dotsMax)) {
+    for (const { kind } of cursors.slice(0, colorDotsMax)) {
       const dot = elementOf("i", "log-dot");
       dot.style.background = `var(--kind-${((kind - 1) % 6) + 1})`;
       button.append(dot);

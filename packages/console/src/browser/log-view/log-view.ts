@@ -15,12 +15,12 @@
  */
 import "./log-view.css";
 import { type Box, type DrawnLog, drawLog } from "./draw-log.ts";
-import { drawMoment, drawPointed, recordBox, timeMarkerX } from "./draw-marks.ts";
+import { drawHoveredRecord, drawTimeMarker, recordBox, timeMarkerX } from "./draw-marks.ts";
 import { LogRow } from "./log-row.ts";
 import { Colors } from "./palette.ts";
 import { offsetAt, type Scale, spanOf } from "./scale.ts";
-import type { ShownLog } from "./shown-log.ts";
-import { moveByKey, type PointedRecord } from "./steering.ts";
+import type { LogViewModel } from "./shown-log.ts";
+import { type HoveredRecord, moveCursorByKeyboard } from "./steering.ts";
 
 export interface LogViewOptions {
   /** See `Scale`. `end` by default. */
@@ -42,9 +42,9 @@ const labelledLogsMax = 16;
 
 export class LogView {
   /** Called when the user selects a record, or a cursor with its next offset. */
-  onPick: ((log: ShownLog, offset: number) => void) | undefined;
+  onPick: ((log: LogViewModel, offset: number) => void) | undefined;
   /** Called with the record under the pointer or the keyboard cursor; with undefined if there is none. */
-  onPoint: ((pointed: PointedRecord | undefined) => void) | undefined;
+  onPoint: ((pointed: HoveredRecord | undefined) => void) | undefined;
   readonly #element: HTMLElement;
   readonly #list = document.createElement("ul");
   readonly #canvas = document.createElement("canvas");
@@ -53,7 +53,7 @@ export class LogView {
   readonly #sizes: ResizeObserver;
   readonly #ending = new AbortController();
   #options: LogViewOptions;
-  #pointed: PointedRecord | undefined;
+  #pointed: HoveredRecord | undefined;
   #frame = 0;
 
   constructor(element: HTMLElement, options: LogViewOptions = {}) {
@@ -87,7 +87,7 @@ export class LogView {
     this.#draw();
   }
 
-  show(logs: readonly ShownLog[]): void {
+  show(logs: readonly LogViewModel[]): void {
     const nowMs = performance.now();
     const ids = new Set(logs.map(({ id }) => id));
     for (const [id, row] of this.#rows) {
@@ -112,7 +112,7 @@ export class LogView {
     this.#element.replaceChildren();
   }
 
-  #addRow(log: ShownLog): LogRow {
+  #addRow(log: LogViewModel): LogRow {
     const row = new LogRow(log, ({ offset }) => this.onPick?.(row.log, offset));
     this.#rows.set(log.id, row);
     return row;
@@ -151,11 +151,11 @@ export class LogView {
       const box = { left: row.strip.offsetLeft, top, height: row.strip.offsetHeight };
       if (log.log.trouble === undefined) drawLog(context, log, scale, box, this.#colors.palette);
       if (row.log.id === this.#pointed?.log.id)
-        drawPointed(context, box, recordBox(this.#pointed.offset, log, scale), this.#colors.palette.ink);
+        drawHoveredRecord(context, box, recordBox(this.#pointed.offset, log, scale), this.#colors.palette.ink);
       if (rows.length <= labelledLogsMax) row.placeLabels(scale, log.end);
       if (log.log.moment !== undefined) places.push({ ...box, left: box.left + timeMarkerX(log, scale) });
     }
-    drawMoment(context, places, this.#colors.palette["log-fresh"]);
+    drawTimeMarker(context, places, this.#colors.palette["log-fresh"]);
   }
 
   #rowsInOrder(): LogRow[] {
@@ -179,7 +179,7 @@ export class LogView {
     this.#canvas.style.height = `${height}px`;
   }
 
-  #point(pointed: PointedRecord | undefined): void {
+  #point(pointed: HoveredRecord | undefined): void {
     if (pointed?.log.id === this.#pointed?.log.id && pointed?.offset === this.#pointed?.offset) return;
     this.#pointed = pointed;
     this.onPoint?.(pointed);
@@ -192,7 +192,7 @@ export class LogView {
     if (event.key === "Enter" && this.#pointed !== undefined) this.onPick?.(this.#pointed.log, this.#pointed.offset);
     else {
       const logs = rows.map(({ log }) => log);
-      const next = moveByKey(logs, this.#pointed, event, this.#options.span ?? spanOf(logs));
+      const next = moveCursorByKeyboard(logs, this.#pointed, event, this.#options.span ?? spanOf(logs));
       if (next === undefined) return;
       this.#rows.get(next.log.id)?.element.scrollIntoView({ block: "nearest" });
       this.#point(next);
@@ -205,7 +205,7 @@ export class LogView {
     if (found !== undefined) this.onPick?.(found.log, found.offset);
   }
 
-  #recordAt({ target, clientX }: MouseEvent): PointedRecord | undefined {
+  #recordAt({ target, clientX }: MouseEvent): HoveredRecord | undefined {
     const rows = this.#rowsInOrder();
     const row = rows.find(({ strip }) => strip === target);
     if (row === undefined) return undefined;

@@ -1,6 +1,6 @@
 /** The input of a log view, for real and simulated logs. */
 
-export interface ShownLog {
+export interface LogViewModel {
   readonly id: string;
   /** Shown before the log: the partition's number, or a word. */
   readonly name: string;
@@ -13,12 +13,12 @@ export interface ShownLog {
   /** The first offsets of the log's files, in order. */
   readonly segments?: readonly number[];
   /** The log is partly in remote storage. */
-  readonly stored?: ShownCopies | undefined;
-  readonly cursors?: readonly ShownCursor[];
+  readonly stored?: StorageTierBounds | undefined;
+  readonly cursors?: readonly CursorViewModel[];
   /** The end of the log at the selected time. Later records are drawn paler. */
   readonly moment?: number | undefined;
   /** The contents of a record, for logs that are short enough to show them. */
-  readonly cellAt?: (offset: number) => ShownCell | undefined;
+  readonly cellAt?: (offset: number) => CellViewModel | undefined;
   /** Up to two short lines after the log, such as its number of records. */
   readonly facts?: readonly string[];
   /** Why the log cannot be shown, in a few words. */
@@ -27,7 +27,7 @@ export interface ShownLog {
   readonly sentence: string;
 }
 
-export interface ShownCopies {
+export interface StorageTierBounds {
   /** Records below this offset are in remote storage alone. */
   readonly localStart: number;
   /** The offset after the last copied record. */
@@ -35,7 +35,7 @@ export interface ShownCopies {
 }
 
 /** The position of a consumer or group: the next offset that it will read. */
-export interface ShownCursor {
+export interface CursorViewModel {
   readonly id: string;
   readonly name: string;
   readonly offset: number;
@@ -45,7 +45,7 @@ export interface ShownCursor {
   readonly note?: string;
 }
 
-export interface ShownCell {
+export interface CellViewModel {
   readonly text: string;
   /** The colour of the record, from `--kind-1` to `--kind-6`; that of the log by default. */
   readonly kind?: number;

@@ -1,16 +1,17 @@
 /** Every record of a view can be reached by keyboard. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ShownLog } from "./shown-log.ts";
-import { moveByKey, type PointedRecord } from "./steering.ts";
+import type { LogViewModel } from "./shown-log.ts";
+import { type HoveredRecord, moveCursorByKeyboard } from "./steering.ts";
 
-const logOf = (id: string, start: number, end: number): ShownLog => ({ id, name: id, start, end, sentence: "" });
+const logOf = (id: string, start: number, end: number): LogViewModel => ({ id, name: id, start, end, sentence: "" });
 const logs = [logOf("a", 0, 100), logOf("empty", 5, 5), logOf("b", 1000, 1010)];
 
 function press(...keys: string[]): (string | number)[] {
-  let pointed: PointedRecord | undefined;
+  let pointed: HoveredRecord | undefined;
   for (const key of keys)
-    pointed = moveByKey(logs, pointed, { key: key.replace("+", ""), shiftKey: key.startsWith("+") }, 200) ?? pointed;
+    pointed =
+      moveCursorByKeyboard(logs, pointed, { key: key.replace("+", ""), shiftKey: key.startsWith("+") }, 200) ?? pointed;
   return pointed === undefined ? [] : [pointed.log.id, pointed.offset];
 }
 

@@ -1,8 +1,8 @@
 /** Keyboard navigation between records: along a log, and to the same position in the next log. */
-import type { ShownLog } from "./shown-log.ts";
+import type { LogViewModel } from "./shown-log.ts";
 
-export interface PointedRecord {
-  readonly log: ShownLog;
+export interface HoveredRecord {
+  readonly log: LogViewModel;
   readonly offset: number;
 }
 
@@ -16,12 +16,12 @@ interface KeyPressed {
 }
 
 /** Returns undefined if the key does not move the cursor. The first key selects the newest record of the first log. */
-export function moveByKey(
-  logs: readonly ShownLog[],
-  pointed: PointedRecord | undefined,
+export function moveCursorByKeyboard(
+  logs: readonly LogViewModel[],
+  pointed: HoveredRecord | undefined,
   { key, shiftKey }: KeyPressed,
   span: number,
-): PointedRecord | undefined {
+): HoveredRecord | undefined {
   const full = logs.filter(({ start, end }) => end > start);
   const at = full.findIndex(({ id }) => id === pointed?.log.id);
   const log = full[at];
@@ -41,6 +41,6 @@ export function moveByKey(
   return within(next, next.end - (log.end - pointed.offset));
 }
 
-function within(log: ShownLog, offset: number): PointedRecord {
+function within(log: LogViewModel, offset: number): HoveredRecord {
   return { log, offset: Math.max(log.start, Math.min(log.end - 1, offset)) };
 }

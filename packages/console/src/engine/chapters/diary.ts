@@ -1,12 +1,12 @@
 /** The two logs of chapter 8: a diary with retention by size, and a compacted log of moves. */
 import { hostOf } from "@samsa/broker/simulated";
 import { text } from "@samsa/client";
-import { shownRecords } from "../shown-records.ts";
+import { decodeRecordSnapshots } from "../decode-record-snapshots.ts";
 import type { Stage } from "../stage.ts";
 
 export const diary = "diary";
-export const homes = "homes";
-export const unseenHost = "calendar";
+export const homesTopic = "homes";
+export const hiddenHostName = "calendar";
 /** Enough for three short entries, each in a batch of its own. */
 const segmentBytes = 240;
 const retentionBytes = 500;
@@ -38,7 +38,7 @@ export class Diary {
   constructor(stage: Stage) {
     this.#stage = stage;
     this.#writer = stage.client("you").producer();
-    this.#unseenWriter = stage.client(unseenHost).producer();
+    this.#unseenWriter = stage.client(hiddenHostName).producer();
   }
 
   async begin(): Promise<void> {
@@ -48,9 +48,9 @@ export class Diary {
       .admin()
       .topics.create([
         { name: diary, partitions: 1, configs: { ...small, "retention.bytes": String(retentionBytes) } },
-        { name: homes, partitions: 1, configs: { ...small, "min.cleanable.dirty.ratio": "0.01" } },
+        { name: homesTopic, partitions: 1, configs: { ...small, "min.cleanable.dirty.ratio": "0.01" } },
       ]);
-    for (const [key, home] of moves) await this.#writer.send(homes, { key, value: `${key}: ${home}` });
+    for (const [key, home] of moves) await this.#writer.send(homesTopic, { key, value: `${key}: ${home}` });
     await this.write(2);
   }
 
@@ -96,12 +96,12 @@ export class Diary {
 
   /** Enables compaction, and resolves when only the last entry of each key is left. */
   async compact(): Promise<void> {
-    const change = { type: "topic", name: homes, set: { "cleanup.policy": "compact" } } as const;
+    const change = { type: "topic", name: homesTopic, set: { "cleanup.policy": "compact" } } as const;
     await this.#stage.client("you").admin().configs.alter([change]);
     const people = new Set(moves.map(([person]) => person)).size;
     await this.#stage.until(() => {
-      const files = this.files(homes).map(({ base64 }) => Buffer.from(base64, "base64"));
-      return files.flatMap((bytes) => shownRecords(bytes)).length === people;
+      const files = this.files(homesTopic).map(({ base64 }) => Buffer.from(base64, "base64"));
+      return files.flatMap((bytes) => decodeRecordSnapshots(bytes)).length === people;
     });
   }
 

@@ -4,7 +4,7 @@
  */
 import type { Chapter } from "../chapter.ts";
 import type { Stage } from "../stage.ts";
-import { blocks, type ShownHead, SpinningDisk } from "./spinning-disk.ts";
+import { blocks, type DiskHeadView, SpinningDisk } from "./spinning-disk.ts";
 
 const written = 50;
 const places = { ada: 12, log: 50, ben: 88 } as const;
@@ -14,7 +14,7 @@ const payment = 5;
 const muchLonger = 5;
 
 export interface DiskState {
-  readonly head: ShownHead;
+  readonly head: DiskHeadView;
   /** The blocks that were written last, in order. */
   readonly written: readonly number[];
   /** How long fifty blocks took; undefined before they are written. */

@@ -17,7 +17,7 @@ const givenUp: Omit<Explanation, "text"> = {
   command: "samsa groups describe --group kitchen --members",
 };
 
-export interface ShownCook {
+export interface CookView {
   readonly host: string;
   readonly state: "works" | "away" | "frozen";
   /** The partitions that the cook believes it has. */
@@ -27,7 +27,7 @@ export interface ShownCook {
 }
 
 export interface GroupsState {
-  readonly staff: readonly ShownCook[];
+  readonly staff: readonly CookView[];
   readonly finished: readonly FinishedOrder[];
 }
 
@@ -71,7 +71,7 @@ export const groupsChapter: Chapter<GroupsState> = {
   },
 };
 
-function shown(host: string, cook: Cook | undefined, frozen: ReadonlySet<string>): ShownCook {
+function shown(host: string, cook: Cook | undefined, frozen: ReadonlySet<string>): CookView {
   const state = cook === undefined ? "away" : frozen.has(host) ? "frozen" : "works";
   return { host, state, partitions: cook?.partitions ?? [], inHand: cook?.inHand?.value };
 }
@@ -83,7 +83,7 @@ async function order(stage: Stage, restaurant: Restaurant): Promise<void> {
   await stage.until(() => restaurant.isCounted);
   stage.finish("order");
   stage.explain("Each order was made once, by the cook who has its partition.", {
-    code: { file: "packages/coordinator/src/consumer-groups/target-assignment.ts", name: "targetFor" },
+    code: { file: "packages/coordinator/src/consumer-groups/target-assignment.ts", name: "targetAssignmentFor" },
     command: `samsa consume ${topic} --group kitchen`,
   });
 }

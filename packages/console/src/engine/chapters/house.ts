@@ -3,13 +3,13 @@ import { text } from "@samsa/client";
 import { type Application, Builder, json, run, type View } from "@samsa/streams";
 import type { Stage } from "../stage.ts";
 
-export const moves = "moves";
+export const movesTopic = "moves";
 const applicationId = "house";
 const host = "application";
 /** Each table has a task of its own. */
 const tables = 2;
 /** Kafka Streams uses the same names for changelog topics. */
-export const changesOf = (table: "where" | "people"): string => `${applicationId}-${table}-changelog`;
+export const changelogTopicOf = (table: "where" | "people"): string => `${applicationId}-${table}-changelog`;
 
 export class House {
   /** The room of each person. */
@@ -22,7 +22,7 @@ export class House {
   /** Resolves when the tables are complete. */
   static async open(stage: Stage): Promise<House> {
     const builder = new Builder({ key: text, value: text });
-    const where = builder.table<string, string>(moves, { store: "where", kind: "memory" });
+    const where = builder.table<string, string>(movesTopic, { store: "where", kind: "memory" });
     const people = where
       .groupBy((room, person) => [room, person], { key: text, value: text })
       .count({ store: "people", kind: "memory", value: json<number>() });

@@ -5,12 +5,12 @@
 import { hostOf } from "@samsa/broker/simulated";
 import { type Kafka, text } from "@samsa/client";
 import type { Chapter } from "../chapter.ts";
+import { valuePosition } from "../decode-record-snapshots.ts";
 import { serializeActions } from "../serialize-actions.ts";
-import { servedRequests } from "../served-requests.ts";
-import { valuePosition } from "../shown-records.ts";
 import type { Stage } from "../stage.ts";
-import { follow, readCommand, valueAfter, wordCharactersMax } from "../value-commands.ts";
-import { swapWhereItMatters } from "./swapped-commands.ts";
+import { supportedApiNames } from "../supported-api-names.ts";
+import { applyCommand, readCommand, valueAfterCommands, wordCharactersMax } from "../value-commands.ts";
+import { swapCommandsToChangeResult } from "./swapped-commands.ts";
 
 const topic = "words";
 const file = `/data/${topic}-0/00000000000000000000.log`;
@@ -65,7 +65,7 @@ export const logChapter: Chapter<LogState> = {
 
     async function change(): Promise<void> {
       stage.explain("You ask the broker which kinds of requests it supports.");
-      const names = await servedRequests(writer);
+      const names = await supportedApiNames(writer);
       stage.finish("change", "impossible");
       stage.explain(
         `It supports ${names.length} kinds of requests, and none of them changes an entry. To correct a word, append another one.`,
@@ -87,7 +87,7 @@ export const logChapter: Chapter<LogState> = {
       stage.explain(
         `One bit of entry ${offset} has flipped on the disk. The broker has not noticed yet. Now restart it.`,
         {
-          code: { file: "packages/log/src/batches/batch-check.ts", name: "crcProblem" },
+          code: { file: "packages/log/src/batches/batch-check.ts", name: "crcValidationError" },
           command: `samsa dump-log --verify data/${topic}-0`,
         },
       );
@@ -121,10 +121,10 @@ export const logChapter: Chapter<LogState> = {
 
     async function swap(): Promise<void> {
       stage.explain("You append the same entries to a second log, but two of them have changed places.");
-      let swapped = swapWhereItMatters(reader.words);
+      let swapped = swapCommandsToChangeResult(reader.words);
       if (swapped === undefined) {
         for (const command of orderedCommands) await append(command);
-        swapped = swapWhereItMatters(reader.words);
+        swapped = swapCommandsToChangeResult(reader.words);
       }
       if (swapped === undefined) throw new Error("No swap changes V here. Append another command.");
       const name = `copy-${Number(copied?.topic.slice("copy-".length) ?? 0) + 1}`;
@@ -133,10 +133,10 @@ export const logChapter: Chapter<LogState> = {
         name,
         swapped.words.map((value) => ({ value })),
       );
-      copied = { topic: name, swapped: swapped.places, value: valueAfter(swapped.words) };
+      copied = { topic: name, swapped: swapped.places, value: valueAfterCommands(swapped.words) };
       stage.finish("swap", copied.value === reader.value ? "same" : "other");
       stage.explain(`The same entries in another order give V = ${copied.value}, and not ${reader.value}.`, {
-        code: { file: "packages/console/src/engine/value-commands.ts", name: "valueAfter" },
+        code: { file: "packages/console/src/engine/value-commands.ts", name: "valueAfterCommands" },
         command: `samsa consume ${name} --from-beginning`,
       });
     }
@@ -164,7 +164,7 @@ class Reader {
     const partitions = [{ topic, partition: 0, offset: 0 }];
     for await (const { value } of this.#kafka.consumer({ partitions, value: text })) {
       this.words.push(value);
-      this.value = follow(this.value, value);
+      this.value = applyCommand(this.value, value);
       if (this.words.length >= (this.#waiting?.count ?? Number.POSITIVE_INFINITY)) this.#waiting?.resolve();
     }
   }

@@ -18,7 +18,7 @@ const begun = ["hall", "bed", "kitchen", "bed", "desk"];
 const readingMs = 150;
 const placing = { file: "packages/protocol/src/murmur2.ts", name: "partitionOfKey" };
 
-export interface ShownLamp {
+export interface LampView {
   readonly name: string;
   readonly isOn: boolean;
   /** The state of the lamp according to the consumer; undefined if it has read no entry about it. */
@@ -27,7 +27,7 @@ export interface ShownLamp {
 
 export interface PartitionsState {
   readonly partitions: number;
-  readonly lamps: readonly ShownLamp[];
+  readonly lamps: readonly LampView[];
   /** The entries in the order in which the consumer has read them. */
   readonly read: readonly { readonly partition: number; readonly offset: number }[];
 }
@@ -179,7 +179,7 @@ class House {
         ? "Every lamp is right. All entries about one lamp are in one partition, so the reader got them in the right order."
         : `The reader has the ${wrong.name} lamp wrong. Its entries are in two partitions, and the reader has read the newest one too early.`,
       {
-        code: { file: "packages/client/src/consumer/reading/ready-records.ts", name: "next" },
+        code: { file: "packages/client/src/consumer/reading/fetched-record-iterator.ts", name: "next" },
         command: `samsa consume ${topic} --from-beginning`,
       },
     );

@@ -5,7 +5,7 @@
 import type { Chapter } from "../chapter.ts";
 import { serializeActions } from "../serialize-actions.ts";
 import type { Stage } from "../stage.ts";
-import { follow } from "../value-commands.ts";
+import { applyCommand } from "../value-commands.ts";
 import { ValueReader } from "../value-reader.ts";
 
 const topic = "commands";
@@ -122,6 +122,6 @@ function obeyAt(stage: Stage, host: string): (value: number, command: string) =>
   return (value, command) => {
     if (command === "+luck") return value + 1 + random.integer(luckMax);
     if (command === "+clock") return value + (Math.floor(clock.nowMs() / 1000) % 60);
-    return follow(value, command);
+    return applyCommand(value, command);
   };
 }

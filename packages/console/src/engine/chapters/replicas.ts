@@ -7,7 +7,7 @@ import type { Chapter } from "../chapter.ts";
 import { serializeActions } from "../serialize-actions.ts";
 import type { Stage } from "../stage.ts";
 import { wordCharactersMax } from "../value-commands.ts";
-import { Copies } from "./copies.ts";
+import { ReplicatedLogsScenario } from "./replicated-logs-scenario.ts";
 
 const letters = "letters";
 /** This topic has replicas on two of the nodes. */
@@ -59,7 +59,7 @@ export const replicasChapter: Chapter<ReplicasState> = {
 
 class Scene {
   readonly #stage: Stage;
-  readonly #copies: Copies;
+  readonly #copies: ReplicatedLogsScenario;
   #topic = letters;
   #muted: number | undefined;
   /** The word that only the stopped node has. */
@@ -68,7 +68,7 @@ class Scene {
 
   constructor(stage: Stage) {
     this.#stage = stage;
-    this.#copies = new Copies(stage);
+    this.#copies = new ReplicatedLogsScenario(stage);
   }
 
   get state(): ReplicasState {
@@ -164,7 +164,7 @@ class Scene {
     if (word !== undefined) this.#stage.finish("three", "no");
     const arrived = word === undefined ? "" : ` “${word}” has been written, too.`;
     this.#stage.explain(`All five brokers run again, and have the same log.${arrived}`, {
-      code: { file: "packages/broker/src/replication/followed-partition.ts", name: "FollowedPartition" },
+      code: { file: "packages/broker/src/replication/follower-partition.ts", name: "FollowerPartition" },
       command: "samsa start",
     });
   }
@@ -195,7 +195,7 @@ class Scene {
     stage.explain(
       `Broker ${old} has deleted “alone”, and copies from broker ${next} now. The program that wrote “alone” had not waited for the copies.`,
       {
-        code: { file: "packages/broker/src/replication/followed-partition.ts", name: "truncateTo" },
+        code: { file: "packages/broker/src/replication/follower-partition.ts", name: "truncateTo" },
         command: `samsa produce ${letters} --request-required-acks 1`,
       },
     );

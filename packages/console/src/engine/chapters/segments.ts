@@ -5,7 +5,7 @@
 import type { Chapter } from "../chapter.ts";
 import { serializeActions } from "../serialize-actions.ts";
 import type { Stage } from "../stage.ts";
-import { checkMs, Diary, diary, homes, type LogFile, unseenHost } from "./diary.ts";
+import { checkMs, Diary, diary, hiddenHostName, homesTopic, type LogFile } from "./diary.ts";
 
 /** The days that one action writes. They fit into one file. */
 const daysOfAction = 3;
@@ -32,7 +32,7 @@ export const segmentsChapter: Chapter<SegmentsState> = {
     },
   },
   shows: ({ api, from, to, values }) =>
-    (api === "Produce" || values.length > 0) && from !== unseenHost && to !== unseenHost,
+    (api === "Produce" || values.length > 0) && from !== hiddenHostName && to !== hiddenHostName,
   async begin(stage) {
     const kept = new Diary(stage);
     await kept.begin();
@@ -52,7 +52,7 @@ export const segmentsChapter: Chapter<SegmentsState> = {
       actions: serializeActions({
         write: about(diary, () => write(stage, kept)),
         leave: about(diary, () => leave(stage, kept)),
-        compact: about(homes, () => compact(stage, kept)),
+        compact: about(homesTopic, () => compact(stage, kept)),
         async save() {
           files = kept.files(topic);
           stage.finish("save");
@@ -122,7 +122,7 @@ async function compact(stage: Stage, kept: Diary): Promise<void> {
     "The broker has deleted every entry for which there is a newer one about the same person. The others keep their numbers.",
     {
       code: { file: "packages/log/src/compaction/compaction.ts", name: "run" },
-      command: `samsa configs alter topic ${homes} --add-config cleanup.policy=compact`,
+      command: `samsa configs alter topic ${homesTopic} --add-config cleanup.policy=compact`,
     },
   );
 }

@@ -12,7 +12,7 @@ const turnUs = 4000;
 const acrossUs = 8000;
 
 /** In blocks and milliseconds. */
-export interface ShownHead {
+export interface DiskHeadView {
   readonly from: number;
   readonly to: number;
   readonly leavesMs: number;
@@ -40,7 +40,7 @@ export class SpinningDisk {
     return this.#stage.simulation.world(host).files.syncDirectory("/");
   }
 
-  get head(): ShownHead {
+  get head(): DiskHeadView {
     const { from, to, leavesUs, arrivesUs } = this.#stage.simulation.files(host).headMovement;
     return { from: from / blockBytes, to: to / blockBytes, leavesMs: leavesUs / 1000, arrivesMs: arrivesUs / 1000 };
   }

@@ -1,19 +1,19 @@
 /** Finds two commands in a log whose order affects the result. */
-import { readCommand, valueAfter } from "../value-commands.ts";
+import { readCommand, valueAfterCommands } from "../value-commands.ts";
 
-export interface SwappedWords {
+export interface SwappedCommands {
   readonly words: readonly string[];
   /** The indexes of the swapped commands. */
   readonly places: readonly [number, number];
 }
 
 /** Prefers the last two. Returns undefined if no swap changes the result. */
-export function swapWhereItMatters(words: readonly string[]): SwappedWords | undefined {
+export function swapCommandsToChangeResult(words: readonly string[]): SwappedCommands | undefined {
   const places = words.flatMap((word, place) => (readCommand(word) === undefined ? [] : [place]));
   for (let at = places.length - 1; at > 0; at--) {
     const [first = 0, second = 0] = [places[at - 1], places[at]];
     const swapped = words.with(first, words[second] ?? "").with(second, words[first] ?? "");
-    if (valueAfter(swapped) !== valueAfter(words)) return { words: swapped, places: [first, second] };
+    if (valueAfterCommands(swapped) !== valueAfterCommands(words)) return { words: swapped, places: [first, second] };
   }
   return undefined;
 }

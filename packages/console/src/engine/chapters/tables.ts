@@ -4,7 +4,7 @@
  */
 import type { Chapter } from "../chapter.ts";
 import type { Stage } from "../stage.ts";
-import { changesOf, House, moves } from "./house.ts";
+import { changelogTopicOf, House, movesTopic } from "./house.ts";
 
 const persons = ["Ada", "Ben", "Cleo"] as const;
 const rooms = ["kitchen", "garden", "library"] as const;
@@ -87,7 +87,7 @@ class Scene {
     await this.#stage
       .client("you")
       .admin()
-      .topics.create([{ name: moves, partitions: 1 }]);
+      .topics.create([{ name: movesTopic, partitions: 1 }]);
     this.#house = await House.open(this.#stage);
     for (const [person, room] of begun) {
       await this.#send(person, room);
@@ -99,7 +99,7 @@ class Scene {
   }
 
   async #send(person: string, room: string | null): Promise<void> {
-    await this.#producer.send(moves, { key: person, value: room });
+    await this.#producer.send(movesTopic, { key: person, value: room });
     if (room === null) this.#sent.delete(person);
     else this.#sent.set(person, room);
     if (this.#house === undefined) this.#missed.add(room === null ? "leave" : "move");
@@ -118,7 +118,7 @@ class Scene {
     if (before === room) throw new Error(`${person} is in the ${room} already. Choose another room.`);
     this.#stage.explain(`You append to the log that ${person} goes to the ${room}.`);
     await this.#send(person, room);
-    const command = `echo '${person}:${room}' | samsa produce ${moves} --property parse.key=true --property key.separator=:`;
+    const command = `echo '${person}:${room}' | samsa produce ${movesTopic} --property parse.key=true --property key.separator=:`;
     if (this.#house === undefined) {
       this.#stage.explain(
         "The log has the move. But no application is running that could update the tables. Start a new one.",
@@ -141,7 +141,7 @@ class Scene {
     if (!this.#sent.has(person)) throw new Error(`${person} is not in the house. Send ${person} to a room first.`);
     this.#stage.explain(`You append to the log that ${person} leaves.`);
     await this.#send(person, null);
-    const command = `echo '${person}:-' | samsa produce ${moves} --property parse.key=true --property key.separator=: --property null.marker=-`;
+    const command = `echo '${person}:-' | samsa produce ${movesTopic} --property parse.key=true --property key.separator=: --property null.marker=-`;
     if (this.#house === undefined) {
       this.#stage.explain(
         `The log says that ${person} has left. But no application is running that could update the tables. Start a new one.`,
@@ -190,7 +190,7 @@ class Scene {
       `The tables are back. The old application had appended each change to a log, and the new one has read it.${caughtUp}`,
       {
         code: { file: "packages/streams/src/application/tasks/store-restorer.ts", name: "StoreRestorer" },
-        command: `samsa consume ${changesOf("people")} --from-beginning --property print.key=true`,
+        command: `samsa consume ${changelogTopicOf("people")} --from-beginning --property print.key=true`,
       },
     );
   }

@@ -9,7 +9,7 @@ const name = Type.String({ minLength: 1, maxLength: nameMax });
 const oneOf = <const Name extends string>(names: readonly Name[]) =>
   Type.Unsafe<Name>(Type.Union(names.map((each) => Type.Literal(each))));
 
-export const resource = {
+export const resourceSchema = {
   resourceType: oneOf(Object.keys(aclResourceType) as AclResourceType[]),
   resourceName: name,
 };
@@ -17,8 +17,8 @@ export const operationName = oneOf(Object.keys(aclOperation) as AclOperation[]);
 /** For example `User:shop`. */
 export const principal = Type.String({ pattern: "^[^:]+:.", maxLength: nameMax });
 
-export const rule = Type.Object({
-  ...resource,
+export const aclSchema = Type.Object({
+  ...resourceSchema,
   patternType: oneOf(["LITERAL", "PREFIXED"]),
   principal,
   host: name,
@@ -28,4 +28,4 @@ export const rule = Type.Object({
 
 /** More than a form has. */
 const rulesMax = 100;
-export const rules = Type.Array(rule, { minItems: 1, maxItems: rulesMax });
+export const aclListSchema = Type.Array(aclSchema, { minItems: 1, maxItems: rulesMax });

@@ -1,5 +1,5 @@
 /** Detects changes of the cluster between two descriptions. Kafka has no history of them, so the console keeps one. */
-import type { SeenTopic } from "./cluster-health.ts";
+import type { TopicHealthInput } from "./cluster-health.ts";
 
 export interface ClusterChange {
   /** When the console noticed the change. */
@@ -20,7 +20,7 @@ const changesMax = 50;
 export class ClusterChanges {
   readonly sinceMs: number;
   #brokers: Seen<readonly number[]> | undefined;
-  #topics: Seen<readonly SeenTopic[]> | undefined;
+  #topics: Seen<readonly TopicHealthInput[]> | undefined;
   #changes: readonly ClusterChange[] = [];
 
   constructor(sinceMs: number) {
@@ -38,7 +38,7 @@ export class ClusterChanges {
     this.#brokers = { view: brokers, atMs };
   }
 
-  lookAtTopics(topics: readonly SeenTopic[], atMs: number): void {
+  lookAtTopics(topics: readonly TopicHealthInput[], atMs: number): void {
     if (this.#topics !== undefined) this.#note(changedTopics(this.#topics.view, topics), this.#topics.atMs, atMs);
     this.#topics = { view: topics, atMs };
   }
@@ -57,7 +57,7 @@ function changedBrokers(before: readonly number[], now: readonly number[]): stri
   ];
 }
 
-export function changedTopics(before: readonly SeenTopic[], now: readonly SeenTopic[]): string[] {
+export function changedTopics(before: readonly TopicHealthInput[], now: readonly TopicHealthInput[]): string[] {
   const [old, present] = [byName(before), byName(now)];
   const created = now.filter(({ name }) => !old.has(name));
   const deleted = before.filter(({ name }) => !present.has(name));
@@ -72,10 +72,10 @@ export function changedTopics(before: readonly SeenTopic[], now: readonly SeenTo
   ];
 }
 
-const byName = (topics: readonly SeenTopic[]) => new Map(topics.map((topic) => [topic.name, topic]));
+const byName = (topics: readonly TopicHealthInput[]) => new Map(topics.map((topic) => [topic.name, topic]));
 
 /** Several changes at once are summarized in one line. */
-function several(topics: readonly SeenTopic[], one: string, many: string): string[] {
+function several(topics: readonly TopicHealthInput[], one: string, many: string): string[] {
   const [first] = topics;
   if (first === undefined) return [];
   return [
@@ -83,7 +83,7 @@ function several(topics: readonly SeenTopic[], one: string, many: string): strin
   ];
 }
 
-function movedLeaders(old: ReadonlyMap<string, SeenTopic>, now: readonly SeenTopic[]): string[] {
+function movedLeaders(old: ReadonlyMap<string, TopicHealthInput>, now: readonly TopicHealthInput[]): string[] {
   const moved = now.flatMap(({ name, partitions }) =>
     partitions.flatMap(({ partition, leader }) => {
       const before = old.get(name)?.partitions.find((each) => each.partition === partition)?.leader;

@@ -1,14 +1,14 @@
 /** The health of the cluster in one sentence with its reason: which partition, which broker. */
-export interface SeenPartition {
+export interface PartitionHealthInput {
   readonly partition: number;
   readonly leader: number;
   readonly replicas: readonly number[];
   readonly inSyncReplicas: readonly number[];
 }
 
-export interface SeenTopic {
+export interface TopicHealthInput {
   readonly name: string;
-  readonly partitions: readonly SeenPartition[];
+  readonly partitions: readonly PartitionHealthInput[];
 }
 
 export interface Health {
@@ -22,7 +22,7 @@ interface Found {
 }
 
 /** `live` has the ids of the brokers that are running. */
-export function healthOf(topics: readonly SeenTopic[], live: readonly number[]): Health {
+export function healthOf(topics: readonly TopicHealthInput[], live: readonly number[]): Health {
   const missing = new Set<number>();
   const leaderless: Found[] = [];
   const behind: Found[] = [];

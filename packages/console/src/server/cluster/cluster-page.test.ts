@@ -9,7 +9,7 @@ import { findHangingTransactions } from "../operations/find-hanging-transactions
 import { listOpenTransactions } from "../operations/list-open-transactions.ts";
 import { listReassignments } from "../operations/list-reassignments.ts";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
-import { forgottenProducer, leaveTransactionOpen, unverifiedTransactions } from "../testing/forgotten-transaction.ts";
+import { hangingProducerId, leaveTransactionOpen, unverifiedTransactions } from "../testing/forgotten-transaction.ts";
 
 const hourMs = 3_600_000;
 let running: ConsoleNode;
@@ -64,7 +64,7 @@ test("a hanging transaction is found and aborted, and a healthy one is left alon
   const place = { topic: "hung", partition: 0, startOffset: 0 };
   assert.deepEqual(
     hanging.map(({ topic, partition, startOffset, producerId }) => ({ topic, partition, startOffset, producerId })),
-    [{ ...place, producerId: forgottenProducer }],
+    [{ ...place, producerId: hangingProducerId }],
   );
   assert.deepEqual(await abortTransaction.handle(context, place), []);
   assert.deepEqual((await findHangingTransactions.handle(context, {})).hanging, []);

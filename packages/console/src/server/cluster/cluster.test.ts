@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ClusterChanges, changedTopics } from "./cluster-changes.ts";
-import { healthOf, type SeenPartition, type SeenTopic } from "./cluster-health.ts";
+import { healthOf, type PartitionHealthInput, type TopicHealthInput } from "./cluster-health.ts";
 
-const partition = (number: number, leader: number, inSyncReplicas: number[]): SeenPartition => ({
+const partition = (number: number, leader: number, inSyncReplicas: number[]): PartitionHealthInput => ({
   ...{ partition: number, leader, inSyncReplicas },
   replicas: [1, 2],
 });
-const orders = (...partitions: SeenPartition[]): SeenTopic => ({ name: "orders", partitions });
+const orders = (...partitions: PartitionHealthInput[]): TopicHealthInput => ({ name: "orders", partitions });
 
 test("the cluster's health message names the affected broker or partition", () => {
   const well = orders(partition(0, 1, [1, 2]), partition(1, 2, [1, 2]));

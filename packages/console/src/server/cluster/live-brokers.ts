@@ -13,14 +13,14 @@ const intervalMs = 2000;
 const seen = new WeakMap<Admin, ClusterChanges>();
 
 /** The changes of the cluster since the first call. */
-export function changesOf(admin: Admin, clock: Clock): ClusterChanges {
+export function clusterChangesOf(admin: Admin, clock: Clock): ClusterChanges {
   const known = seen.get(admin);
   if (known !== undefined) return known;
   const changes = new ClusterChanges(clock.nowMs());
   seen.set(admin, changes);
   const look = async (): Promise<void> => {
     try {
-      changes.lookAtBrokers(idsOfLive(await registeredBrokers(admin)), clock.nowMs());
+      changes.lookAtBrokers(liveBrokerIds(await registeredBrokers(admin)), clock.nowMs());
     } catch (error) {
       // The session has ended. After any other error, the next look may succeed.
       if (!KafkaError.is(error) || error.code === "CLOSED") return;
@@ -31,7 +31,7 @@ export function changesOf(admin: Admin, clock: Clock): ClusterChanges {
   return changes;
 }
 
-export function idsOfLive(brokers: readonly RegisteredBroker[]): number[] {
+export function liveBrokerIds(brokers: readonly RegisteredBroker[]): number[] {
   return brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id);
 }
 

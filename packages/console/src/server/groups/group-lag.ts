@@ -3,7 +3,7 @@ import { type Admin, type KafkaError as ClientError, KafkaError, type TopicParti
 import { errorMessageOf } from "../failure.ts";
 import { isNoShareGroupError } from "./describe-any-group.ts";
 
-export interface WorstPartition {
+export interface PartitionWithMostLag {
   readonly topic: string;
   readonly partition: number;
   readonly lag: number;
@@ -14,7 +14,7 @@ export interface GroupLag {
   /** The sum over all partitions with known end offsets; null if the coordinator does not return the committed ones. */
   readonly lag: number | null;
   /** The partition with the most lag; null if there is none. */
-  readonly worst: WorstPartition | null;
+  readonly worst: PartitionWithMostLag | null;
   /** Why the lag is unknown or incomplete. */
   readonly trouble: string | null;
 }
@@ -44,7 +44,7 @@ async function shareOffsets(admin: Admin, name: string): Promise<readonly Partit
 
 export function sumOfLags(name: string, partitions: readonly PartitionLag[]): GroupLag {
   let sum = 0;
-  let worst: WorstPartition | null = null;
+  let worst: PartitionWithMostLag | null = null;
   for (const { topic, partition, lag } of partitions) {
     sum += lag ?? 0;
     if ((lag ?? 0) > (worst?.lag ?? 0)) worst = { topic, partition, lag: lag ?? 0 };

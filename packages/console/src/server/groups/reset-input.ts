@@ -10,7 +10,7 @@ const partitionsMax = 20_000;
 export const partitionList = Type.Array(Type.Object(partition), { maxItems: partitionsMax });
 export const offsetList = Type.Array(Type.Object({ ...partition, offset }), { maxItems: partitionsMax });
 
-export const resetGoal = Type.Union([
+export const resetTargetSchema = Type.Union([
   Type.Object({ to: Type.Union([Type.Literal("earliest"), Type.Literal("latest"), Type.Literal("current")]) }),
   Type.Object({ offset }),
   Type.Object({ shiftBy: Type.Integer() }),

@@ -7,8 +7,8 @@ import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { feed } from "../operation.ts";
 import { partitionsOf } from "../records/partitions-of.ts";
-import { type MergedRecord, nextSource } from "../records/read-page.ts";
-import { chosenRecords, selectionSchema } from "../selection/chosen-records.ts";
+import { type MergedRecord, peekNextSource } from "../records/read-page.ts";
+import { selectedRecords, selectionSchema } from "../selection/selected-records.ts";
 import { writeCopies } from "../selection/write-copies.ts";
 
 /** The limit of a request to the broker. The topic's own limit may be lower. */
@@ -49,7 +49,7 @@ export const copyRecords = feed({
         "BAD_VALUE",
         `${to} has no partition ${missing.partition}. Let the key choose the partition.`,
       );
-    const { sources, total } = await chosenRecords(context, selection, signal);
+    const { sources, total } = await selectedRecords(context, selection, signal);
     const begun = sources.reduce((sum, { position }) => sum + position, 0);
     let written = 0;
     const show = (isDone: boolean): void => {
@@ -64,7 +64,7 @@ export const copyRecords = feed({
     try {
       let together: MergedRecord[] = [];
       while (!signal.aborted) {
-        const source = await nextSource(sources, "newer");
+        const source = await peekNextSource(sources, "newer");
         if (source?.head === undefined) break;
         together.push({ partition: source.partition, record: source.head });
         source.take();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { partitionOfKey } from "@samsa/client/internals";
-import type { ShownRecord } from "../records/shown-record.ts";
+import type { RecordDto } from "../records/to-record-dto.ts";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
 import { followFeed } from "../testing/follow-feed.ts";
 import { findByKey } from "./find-by-key.ts";
@@ -15,7 +15,7 @@ before(async () => {
 
 after(() => running?.[Symbol.asyncDispose]());
 
-async function find(key: string): Promise<ShownRecord | null | undefined> {
+async function find(key: string): Promise<RecordDto | null | undefined> {
   const input = { topic: "keyed", key: Buffer.from(key).toString("base64") };
   const last = (await followFeed(findByKey, running.context, input)).at(-1);
   assert.equal(last?.isDone, true);

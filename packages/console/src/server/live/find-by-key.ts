@@ -5,8 +5,8 @@ import { isolationSchema } from "../operations/read-records.ts";
 import { newestWithKey } from "../records/newest-with-key.ts";
 import { partitionsOf } from "../records/partitions-of.ts";
 import { prepareSchemas } from "../records/record-schemas.ts";
-import { type ShownRecord, shownRecord } from "../records/shown-record.ts";
 import { TimeSlicer } from "../records/time-slicer.ts";
+import { type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
 
 export interface KeySearchState {
@@ -14,7 +14,7 @@ export interface KeySearchState {
   readonly searched: number;
   readonly total: number;
   /** Null while the search is running, and if no record has the key. */
-  readonly found: ShownRecord | null;
+  readonly found: RecordDto | null;
   readonly isDone: boolean;
 }
 
@@ -38,7 +38,7 @@ export const findByKey = feed({
       },
     });
     if (found !== undefined) await prepareSchemas(context, [found.record]);
-    const shown = found === undefined ? null : shownRecord(found.partition, found.record, context.schemas);
+    const shown = found === undefined ? null : toRecordDto(found.partition, found.record, context.schemas);
     push({ ...state, found: shown, isDone: true });
   },
 });

@@ -6,8 +6,8 @@ import type { RawRecord } from "@samsa/client/internals";
 import { Type } from "typebox";
 import { feed } from "../operation.ts";
 import { isolationSchema } from "../operations/read-records.ts";
-import { type Position, positionSchema, type ShownRecord, shownRecord } from "../records/shown-record.ts";
 import { TimeSlicer } from "../records/time-slicer.ts";
+import { type Position, positionSchema, type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
 import { queryOf, querySchema } from "../search/query.ts";
 import { newestMatches } from "../search/search-topic.ts";
@@ -22,7 +22,7 @@ export interface SearchState {
   /** The time back to which everything was searched; null before the first results. */
   readonly time: number | null;
   /** The records that were found since the last state, the newest first. Those of one partition are in order. */
-  readonly found: readonly ShownRecord[];
+  readonly found: readonly RecordDto[];
   readonly isDone: boolean;
   /** Whether the search has ended because it found 500 records. There may be more. */
   readonly isFull: boolean;
@@ -43,7 +43,7 @@ export const search = feed({
     const query = queryOf(input, context);
     const turns = new TimeSlicer(context.clock);
     const reader = new TopicReader(context, { ...input, signal });
-    const keep = (partition: number, record: RawRecord) => shownRecord(partition, record, context.schemas);
+    const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas);
     const matches = await newestMatches(reader, input, { query, countMax: foundMax, turns, keep });
     const total = matches.left;
     let count = 0;

@@ -3,7 +3,7 @@ import { Type } from "typebox";
 import { feed } from "../operation.ts";
 import { isolationSchema } from "../operations/read-records.ts";
 import { followRecords, mergeNewRecords, type NewRecords } from "../records/live-records.ts";
-import { positionSchema } from "../records/shown-record.ts";
+import { positionSchema } from "../records/to-record-dto.ts";
 
 export const tail = feed({
   input: Type.Object({ topic: Type.String(), from: Type.Array(positionSchema), isolation: isolationSchema }),

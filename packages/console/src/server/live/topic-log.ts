@@ -9,7 +9,7 @@ import { errorMessageOf } from "../failure.ts";
 import { feed } from "../operation.ts";
 import { type PartitionEnds, partitionEnds } from "../topic-log/partition-ends.ts";
 import { isTiered, type TieredOffsets, tieredOffsets } from "../topic-log/tiered-offsets.ts";
-import { type GroupsOnTopic, TopicGroupOffsets } from "../topic-log/topic-group-offsets.ts";
+import { type TopicConsumerGroups, TopicGroupOffsets } from "../topic-log/topic-group-offsets.ts";
 import { everySecond } from "./every-second.ts";
 
 /** A slower response would be outdated for a live view. */
@@ -26,7 +26,7 @@ export interface TopicLog {
   /** Why there is no new data: no broker answers. The other fields are from the last update. */
   readonly trouble?: string | undefined;
   readonly partitions: readonly PartitionLog[];
-  readonly groups: GroupsOnTopic;
+  readonly groups: TopicConsumerGroups;
 }
 
 export const topicLog = feed({

@@ -1,5 +1,5 @@
 /** Creates a connector. One with the same name is never replaced. */
-import { connectorFromInput, hasPassword, newConnector, workerOf } from "../connect-worker.ts";
+import { connectorFromInput, hasPassword, newConnector, requireConnectWorker } from "../connect-worker.ts";
 import { type Failure, failureOf } from "../failure.ts";
 import { operation } from "../operation.ts";
 
@@ -10,7 +10,7 @@ export const addConnector = operation({
   needs: () => ({ cluster: ["Alter"] }),
   async handle(context, input): Promise<readonly Failure[]> {
     try {
-      await workerOf(context).add(connectorFromInput(input));
+      await requireConnectWorker(context).add(connectorFromInput(input));
       return [];
     } catch (error) {
       return [failureOf(error)];

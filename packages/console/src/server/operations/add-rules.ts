@@ -1,12 +1,12 @@
 /** Adds access rules (ACLs). */
 import { Type } from "typebox";
-import { rules } from "../access/rule-input.ts";
+import { aclListSchema } from "../access/rule-input.ts";
 import { operation } from "../operation.ts";
-import { refusalsOf } from "../refusals.ts";
+import { itemErrorsOf } from "../refusals.ts";
 
 export const addRules = operation({
   access: "write",
-  input: Type.Object({ rules }),
+  input: Type.Object({ rules: aclListSchema }),
   needs: () => ({ cluster: ["Alter"] }),
-  handle: async ({ admin }, { rules: added }) => refusalsOf(await admin.acls.create(added)),
+  handle: async ({ admin }, { rules: added }) => itemErrorsOf(await admin.acls.create(added)),
 });

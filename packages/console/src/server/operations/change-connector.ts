@@ -1,6 +1,6 @@
 /** Stops, resumes, restarts or removes a connector. */
 import { Type } from "typebox";
-import { workerOf } from "../connect-worker.ts";
+import { requireConnectWorker } from "../connect-worker.ts";
 import { type Failure, failureOf } from "../failure.ts";
 import { operation } from "../operation.ts";
 
@@ -13,7 +13,7 @@ export const changeConnector = operation({
   needs: () => ({ cluster: ["Alter"] }),
   async handle(context, { connector, action }): Promise<readonly Failure[]> {
     try {
-      await workerOf(context).change(connector, action);
+      await requireConnectWorker(context).change(connector, action);
       return [];
     } catch (error) {
       return [failureOf(error)];

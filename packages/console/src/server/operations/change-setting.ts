@@ -1,7 +1,7 @@
 /** Sets or resets a setting. */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
-import { refusalsOf } from "../refusals.ts";
+import { itemErrorsOf } from "../refusals.ts";
 import { configPermissions, configResource } from "../topics/config-input.ts";
 
 export const changeSetting = operation({
@@ -14,7 +14,7 @@ export const changeSetting = operation({
   }),
   needs: (resource) => configPermissions(resource, "AlterConfigs"),
   handle: async ({ admin }, { type, name, setting, value }) =>
-    refusalsOf(
+    itemErrorsOf(
       await admin.configs.alter([
         { type, name, ...(value === null ? { remove: [setting] } : { set: { [setting]: value } }) },
       ]),

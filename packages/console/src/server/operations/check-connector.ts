@@ -1,6 +1,6 @@
 /** The settings of a new or a changed connector, with what is wrong with them. To check them, the worker connects to what they name. */
 import { Type } from "typebox";
-import { connectorFromInput, editedConnector, hasPassword, workerOf } from "../connect-worker.ts";
+import { connectorFromInput, editedConnector, hasPassword, requireConnectWorker } from "../connect-worker.ts";
 import { operation } from "../operation.ts";
 
 const input = Type.Object({
@@ -17,6 +17,6 @@ export const checkConnector = operation({
   async handle(context, given) {
     const { kept } = given;
     const requested = { ...connectorFromInput(given), ...(kept === undefined ? {} : { kept }) };
-    return { settings: await workerOf(context).check(requested) };
+    return { settings: await requireConnectWorker(context).check(requested) };
   },
 });

@@ -4,13 +4,13 @@
  */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
-import { countReadable } from "../records/count-readable.ts";
+import { countConsumableRecords } from "../records/count-consumable-records.ts";
 
 const partitionsMax = 200;
 /** Counting is as expensive as reading, so only the beginning of a long lag is counted. */
 const bytesMax = 512 * 1024;
 
-export interface CountedLag {
+export interface ExactLag {
   /** For example `orders-3`. */
   readonly name: string;
   /** The number of offsets in the lag without a record. */
@@ -27,11 +27,11 @@ export const countLag = operation({
       { maxItems: partitionsMax },
     ),
   }),
-  async handle(context, { partitions }): Promise<CountedLag[]> {
-    const lags: CountedLag[] = [];
+  async handle(context, { partitions }): Promise<ExactLag[]> {
+    const lags: ExactLag[] = [];
     // Sequentially, because this is not urgent, and should not burden the brokers.
     for (const { topic, partition, from, to } of partitions) {
-      const { records, isExact } = await countReadable(context, topic, partition, from, to, bytesMax);
+      const { records, isExact } = await countConsumableRecords(context, topic, partition, from, to, bytesMax);
       lags.push({ name: `${topic}-${partition}`, withoutRecord: Math.max(0, to - from - records), isExact });
     }
     return lags;

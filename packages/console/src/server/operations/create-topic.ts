@@ -1,7 +1,7 @@
 /** Creates a topic. Omitted values are the brokers' defaults. */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
-import { refusalsOf } from "../refusals.ts";
+import { itemErrorsOf } from "../refusals.ts";
 
 export const createTopic = operation({
   access: "write",
@@ -12,5 +12,5 @@ export const createTopic = operation({
     configs: Type.Record(Type.String(), Type.String()),
   }),
   needs: ({ name }) => ({ topic: ["Create", name], cluster: ["Create"] }),
-  handle: async ({ admin }, topic) => refusalsOf(await admin.topics.create([topic])),
+  handle: async ({ admin }, topic) => itemErrorsOf(await admin.topics.create([topic])),
 });

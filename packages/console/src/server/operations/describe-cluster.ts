@@ -2,12 +2,12 @@
  * The overview: the health of the cluster with the reason, its brokers, and the changes that the console has noticed.
  */
 import { Type } from "typebox";
-import { healthOf, type SeenTopic } from "../cluster/cluster-health.ts";
-import { changesOf, idsOfLive, type RegisteredBroker, registeredBrokers } from "../cluster/live-brokers.ts";
+import { healthOf, type TopicHealthInput } from "../cluster/cluster-health.ts";
+import { clusterChangesOf, liveBrokerIds, type RegisteredBroker, registeredBrokers } from "../cluster/live-brokers.ts";
 import { operation } from "../operation.ts";
 import { isInternalTopic } from "../topics/internal-topics.ts";
 
-export interface ShownBroker {
+export interface BrokerSummary {
   readonly id: number;
   /** Null for a broker that has replicas but is down. */
   readonly address: string | null;
@@ -22,9 +22,9 @@ export const describeCluster = operation({
   access: "read",
   input: Type.Object({}),
   async handle({ admin, clock }) {
-    const changes = changesOf(admin, clock);
+    const changes = clusterChangesOf(admin, clock);
     const [registered, topics] = await Promise.all([registeredBrokers(admin), admin.topics.list()]);
-    const live = idsOfLive(registered);
+    const live = liveBrokerIds(registered);
     changes.lookAtBrokers(live, clock.nowMs());
     changes.lookAtTopics(topics, clock.nowMs());
     return {
@@ -38,7 +38,7 @@ export const describeCluster = operation({
   },
 });
 
-function withWork(registered: readonly RegisteredBroker[], topics: readonly SeenTopic[]): ShownBroker[] {
+function withWork(registered: readonly RegisteredBroker[], topics: readonly TopicHealthInput[]): BrokerSummary[] {
   const work = new Map(registered.map(({ id }) => [id, { leads: 0, replicas: 0, notInSync: 0 }]));
   const of = (id: number) => {
     const known = work.get(id) ?? { leads: 0, replicas: 0, notInSync: 0 };

@@ -1,5 +1,5 @@
 /** Changes the settings of an existing connector. Those that are not given get their defaults. */
-import { connectorFromInput, editedConnector, hasPassword, workerOf } from "../connect-worker.ts";
+import { connectorFromInput, editedConnector, hasPassword, requireConnectWorker } from "../connect-worker.ts";
 import { type Failure, failureOf } from "../failure.ts";
 import { operation } from "../operation.ts";
 
@@ -10,7 +10,7 @@ export const editConnector = operation({
   needs: () => ({ cluster: ["Alter"] }),
   async handle(context, input): Promise<readonly Failure[]> {
     try {
-      await workerOf(context).edit({ ...connectorFromInput(input), kept: input.kept });
+      await requireConnectWorker(context).edit({ ...connectorFromInput(input), kept: input.kept });
       return [];
     } catch (error) {
       return [failureOf(error)];

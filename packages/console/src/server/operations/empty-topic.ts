@@ -1,7 +1,7 @@
 /** Deletes all existing records of a topic, but not the topic. */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
-import { refusalsOf } from "../refusals.ts";
+import { itemErrorsOf } from "../refusals.ts";
 
 /** Means the end of the partition when the broker gets the request. */
 const allThereIs = -1;
@@ -14,6 +14,6 @@ export const emptyTopic = operation({
     const [described] = await admin.topics.describe([topic]);
     if (described?.error !== undefined) throw described.error;
     const partitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition, offset: allThereIs }));
-    return refusalsOf(await admin.records.delete(partitions));
+    return itemErrorsOf(await admin.records.delete(partitions));
   },
 });

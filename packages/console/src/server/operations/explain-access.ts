@@ -2,8 +2,8 @@
 import { KafkaError } from "@samsa/client";
 import { type AccessExplanation, explainAccess as decide, resourcesToCheck } from "@samsa/metadata/acls";
 import { Type } from "typebox";
-import { allowsWithoutRule } from "../access/allows-without-rule.ts";
-import { operationName, principal, resource } from "../access/rule-input.ts";
+import { allowsEveryoneWithoutAcl } from "../access/allows-everyone-without-acl.ts";
+import { operationName, principal, resourceSchema } from "../access/rule-input.ts";
 import { operation } from "../operation.ts";
 
 export interface ExplainedAccess {
@@ -17,7 +17,7 @@ export interface ExplainedAccess {
 
 export const explainAccess = operation({
   access: "read",
-  input: Type.Object({ principal, operation: operationName, ...resource, host: Type.Optional(Type.String()) }),
+  input: Type.Object({ principal, operation: operationName, ...resourceSchema, host: Type.Optional(Type.String()) }),
   needs: () => ({ cluster: ["Describe"] }),
   async handle({ admin }, question): Promise<ExplainedAccess> {
     const none = { rule: null, elsewhere: [] };
@@ -26,7 +26,7 @@ export const explainAccess = operation({
         resourcesToCheck(question).map((each) => admin.acls.list({ ...each, patternType: "MATCH" })),
       );
       const { isAllowed, rule, elsewhere } = decide(lists.flat(), question);
-      if (isAllowed === null) return { isAllowed: await allowsWithoutRule(admin), because: "no-rule", ...none };
+      if (isAllowed === null) return { isAllowed: await allowsEveryoneWithoutAcl(admin), because: "no-rule", ...none };
       return { isAllowed, because: rule === null ? "no-rule-allows" : "rule", rule, elsewhere };
     } catch (error) {
       if (!KafkaError.is(error) || error.code !== "SECURITY_DISABLED") throw error;

@@ -1,16 +1,16 @@
 /** The groups that are behind, or that nobody reads for any more. */
 import type { Admin } from "@samsa/client";
 import { Type } from "typebox";
-import { GroupWatch, type LateGroups } from "../groups/group-watch.ts";
+import { LaggingGroupMonitor, type LaggingGroups } from "../groups/lagging-group-monitor.ts";
 import { operation } from "../operation.ts";
 
-const watches = new WeakMap<Admin, GroupWatch>();
+const watches = new WeakMap<Admin, LaggingGroupMonitor>();
 
 export const findLateGroups = operation({
   access: "read",
   input: Type.Object({}),
-  async handle({ admin, clock }): Promise<LateGroups> {
-    const watch = watches.get(admin) ?? new GroupWatch(admin, clock);
+  async handle({ admin, clock }): Promise<LaggingGroups> {
+    const watch = watches.get(admin) ?? new LaggingGroupMonitor(admin, clock);
     watches.set(admin, watch);
     return watch.look();
   },

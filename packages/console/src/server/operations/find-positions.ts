@@ -2,7 +2,7 @@
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
 import { partitionsOf } from "../records/partitions-of.ts";
-import type { Position } from "../records/shown-record.ts";
+import type { Position } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
 import { isolationSchema } from "./read-records.ts";
 

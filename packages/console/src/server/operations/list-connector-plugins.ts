@@ -1,11 +1,11 @@
 /** The kinds of connectors that can be created. */
 import { Type } from "typebox";
-import { workerOf } from "../connect-worker.ts";
+import { requireConnectWorker } from "../connect-worker.ts";
 import { operation } from "../operation.ts";
 
 export const listConnectorPlugins = operation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),
-  handle: async (context) => workerOf(context).plugins(),
+  handle: async (context) => requireConnectWorker(context).plugins(),
 });

@@ -5,15 +5,15 @@
 import type { Admin, TopicPartition } from "@samsa/client";
 import { Type } from "typebox";
 import { isShareGroup } from "../groups/describe-any-group.ts";
-import { resetGoal } from "../groups/reset-input.ts";
+import { resetTargetSchema } from "../groups/reset-input.ts";
 import { operation } from "../operation.ts";
-import { refusalsOf } from "../refusals.ts";
+import { itemErrorsOf } from "../refusals.ts";
 
 export const planReset = operation({
   access: "read",
   input: Type.Object({
     group: Type.String(),
-    goal: resetGoal,
+    goal: resetTargetSchema,
     /** By default all partitions for which the group has offsets. Without `partitions`, all those of the topic. */
     topics: Type.Optional(
       Type.Array(Type.Object({ name: Type.String(), partitions: Type.Optional(Type.Array(Type.Integer())) })),
@@ -26,7 +26,7 @@ export const planReset = operation({
     return {
       planned: outcomes.filter((each) => each.error === undefined),
       /** Partitions that cannot be reset now, such as those without a leader. */
-      refused: refusalsOf(outcomes),
+      refused: itemErrorsOf(outcomes),
     };
   },
 });

@@ -1,11 +1,11 @@
 /** The settings of a connector, to change them. Passwords stay at the worker. */
 import { Type } from "typebox";
-import { workerOf } from "../connect-worker.ts";
+import { requireConnectWorker } from "../connect-worker.ts";
 import { operation } from "../operation.ts";
 
 export const readConnector = operation({
   access: "write",
   input: Type.Object({ connector: Type.String({ minLength: 1 }) }),
   needs: () => ({ cluster: ["Alter"] }),
-  handle: async (context, { connector }) => workerOf(context).read(connector),
+  handle: async (context, { connector }) => requireConnectWorker(context).read(connector),
 });

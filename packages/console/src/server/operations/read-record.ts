@@ -3,17 +3,17 @@ import { Type } from "typebox";
 import { operation } from "../operation.ts";
 import { findRecord } from "../records/find-record.ts";
 import { prepareSchemas } from "../records/record-schemas.ts";
-import { positionSchema, type ShownRecord, shownRecord } from "../records/shown-record.ts";
+import { positionSchema, type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
 
 export const readRecord = operation({
   access: "read",
   input: Type.Object({ topic: Type.String(), ...positionSchema.properties }),
   /** Null if the record does not exist, or no longer exists. */
   needs: ({ topic }) => ({ topic: ["Read", topic] }),
-  async handle(context, place): Promise<ShownRecord | null> {
+  async handle(context, place): Promise<RecordDto | null> {
     const record = await findRecord(context, place);
     if (record === undefined) return null;
     await prepareSchemas(context, [record]);
-    return shownRecord(place.partition, record, context.schemas);
+    return toRecordDto(place.partition, record, context.schemas);
   },
 });

@@ -1,8 +1,8 @@
 /** Pages of records from a real node. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { countReadable } from "../records/count-readable.ts";
-import type { Position, ShownRecord } from "../records/shown-record.ts";
+import { countConsumableRecords } from "../records/count-consumable-records.ts";
+import type { Position, RecordDto } from "../records/to-record-dto.ts";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
 import { findPositions } from "./find-positions.ts";
 import { readRecords } from "./read-records.ts";
@@ -18,7 +18,7 @@ before(async () => {
 
 after(() => running?.[Symbol.asyncDispose]());
 
-const textOf = ({ value }: ShownRecord) => (value === null ? null : Buffer.from(value.base64, "base64").toString());
+const textOf = ({ value }: RecordDto) => (value === null ? null : Buffer.from(value.base64, "base64").toString());
 
 async function walk(topic: string, direction: "newer" | "older", limit: number): Promise<(string | null)[]> {
   const at = direction === "newer" ? "start" : "end";
@@ -101,7 +101,7 @@ test("record pages of a compacted, transactional, truncated log match what a con
   });
   assert(Number(records[0]?.offset) >= 2500);
   const [end] = await findPositions.handle(running.context, { topic: "compacted", at: "end" });
-  const count = await countReadable(running.context, "compacted", 0, 0, end?.offset ?? 0);
+  const count = await countConsumableRecords(running.context, "compacted", 0, 0, end?.offset ?? 0);
   assert.deepEqual(count, { records: expected.length, isExact: true });
 });
 

@@ -1,15 +1,15 @@
 /** A page of records from a position, in either direction. Several partitions are merged by time. */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
+import { openRecordSources } from "../records/open-record-sources.ts";
 import { readPage } from "../records/read-page.ts";
 import { prepareSchemas } from "../records/record-schemas.ts";
-import { type Position, positionSchema, type ShownRecord, shownRecord } from "../records/shown-record.ts";
-import { sourcesOf } from "../records/sources-of.ts";
+import { type Position, positionSchema, type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
 
 export interface RecordPage {
   /** In log order, the oldest first, in both directions. */
-  readonly records: readonly ShownRecord[];
+  readonly records: readonly RecordDto[];
   /** The positions of the next page in the same direction. */
   readonly next: readonly Position[];
   /** Whether there were no more records in this direction. */
@@ -31,14 +31,14 @@ export const readRecords = operation({
   needs: ({ topic }) => ({ topic: ["Read", topic] }),
   async handle(context, { topic, from, direction, limit, isolation }): Promise<RecordPage> {
     const reader = new TopicReader(context, { topic, isolation });
-    const sources = await sourcesOf(reader, { from, direction, count: limit });
+    const sources = await openRecordSources(reader, { from, direction, count: limit });
     const { records, isAtEnd } = await readPage(sources, direction, limit);
     await prepareSchemas(
       context,
       records.map(({ record }) => record),
     );
     return {
-      records: records.map(({ partition, record }) => shownRecord(partition, record, context.schemas)),
+      records: records.map(({ partition, record }) => toRecordDto(partition, record, context.schemas)),
       next: sources.map(({ partition, position }) => ({ partition, offset: position })),
       isAtEnd,
     };

@@ -12,7 +12,7 @@ const stepsMax = 30;
 /** Each step takes an index lookup for every partition, so large clusters get fewer steps. */
 const lookupsMax = 30_000;
 
-export interface WrittenRecords {
+export interface ThroughputSample {
   /** The start of the step. */
   readonly fromMs: number;
   readonly records: number;
@@ -32,7 +32,7 @@ export const readThroughput = operation({
     const ends = await offsetsOf(admin, partitions, "latest");
     const places: (readonly (number | undefined)[])[] = [];
     for (const timeMs of times) places.push(await offsetsOf(admin, partitions, timeMs));
-    const written = times.slice(0, -1).map((fromMs, step): WrittenRecords => {
+    const written = times.slice(0, -1).map((fromMs, step): ThroughputSample => {
       const [from, to] = [places[step] ?? [], places[step + 1] ?? []];
       const records = partitions.reduce((sum, _, index) => {
         const end = ends[index] ?? 0;

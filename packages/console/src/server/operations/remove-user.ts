@@ -1,7 +1,7 @@
 /** Removes all passwords of a user. The rules for the name stay. */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
-import { refusalsOf } from "../refusals.ts";
+import { itemErrorsOf } from "../refusals.ts";
 
 export const removeUser = operation({
   access: "write",
@@ -9,9 +9,9 @@ export const removeUser = operation({
   needs: () => ({ cluster: ["Alter"] }),
   async handle({ admin }, { name }) {
     const [user] = await admin.users.describe([name]);
-    if (user === undefined || user.error !== undefined) return refusalsOf(user === undefined ? [] : [user]);
+    if (user === undefined || user.error !== undefined) return itemErrorsOf(user === undefined ? [] : [user]);
     const outcomes = [];
     for (const { mechanism } of user.credentials) outcomes.push(...(await admin.users.delete([{ name, mechanism }])));
-    return refusalsOf(outcomes);
+    return itemErrorsOf(outcomes);
   },
 });

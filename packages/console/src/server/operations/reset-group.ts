@@ -4,7 +4,7 @@ import { Type } from "typebox";
 import { isShareGroup } from "../groups/describe-any-group.ts";
 import { offsetList } from "../groups/reset-input.ts";
 import { operation } from "../operation.ts";
-import { refusalsOf } from "../refusals.ts";
+import { itemErrorsOf } from "../refusals.ts";
 
 export const resetGroup = operation({
   access: "write",
@@ -19,6 +19,6 @@ export const resetGroup = operation({
         "NON_EMPTY_GROUP",
         `Group ${group} has ${members} member${members === 1 ? "" : "s"} again, so nothing was changed. Stop its applications first.`,
       );
-    return refusalsOf(await (isShared ? admin.shareGroups : admin.groups).alterOffsets(group, offsets));
+    return itemErrorsOf(await (isShared ? admin.shareGroups : admin.groups).alterOffsets(group, offsets));
   },
 });

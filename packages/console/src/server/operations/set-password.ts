@@ -1,7 +1,7 @@
 /** Sets the password of a user, for each SCRAM mechanism. A user that does not exist is created. */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
-import { refusalsOf } from "../refusals.ts";
+import { itemErrorsOf } from "../refusals.ts";
 
 const textMax = 1000;
 const mechanisms = ["SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
@@ -18,6 +18,6 @@ export const setPassword = operation({
     const outcomes = [];
     // A request can contain only one change per user.
     for (const mechanism of mechanisms) outcomes.push(...(await admin.users.alter([{ name, mechanism, password }])));
-    return refusalsOf(outcomes);
+    return itemErrorsOf(outcomes);
   },
 });

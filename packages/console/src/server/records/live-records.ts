@@ -7,7 +7,7 @@ import type { PartitionState, RawRecord } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import type { ConsoleContext } from "../context.ts";
 import { prepareSchemas } from "./record-schemas.ts";
-import { type Position, type ShownRecord, shownRecord } from "./shown-record.ts";
+import { type Position, type RecordDto, toRecordDto } from "./to-record-dto.ts";
 import { TopicReader, type TopicReaderOptions } from "./topic-reader.ts";
 
 /** The page gets at most this many records at a time. */
@@ -18,7 +18,7 @@ const partitionBytes = 256 * 1024;
 const waitMsMax = 500;
 
 export interface NewRecords {
-  readonly records: readonly ShownRecord[];
+  readonly records: readonly RecordDto[];
   /** The number of offsets that were skipped because the log grows too fast. */
   readonly skipped: number;
 }
@@ -76,7 +76,7 @@ export async function followRecords(
         context,
         newest.records.map(({ record }) => record),
       );
-      const records = newest.records.map(({ partition, record }) => shownRecord(partition, record, context.schemas));
+      const records = newest.records.map(({ partition, record }) => toRecordDto(partition, record, context.schemas));
       const taken = { records, skipped: newest.skipped };
       if (taken.records.length > 0 || taken.skipped > 0) push(taken);
       reader.wake();

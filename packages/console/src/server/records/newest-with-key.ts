@@ -6,7 +6,7 @@
  */
 import { partitionOfKey, type RawRecord } from "@samsa/client/internals";
 import { OlderRecords } from "./older-records.ts";
-import { responseBytes } from "./sources-of.ts";
+import { responseBytes } from "./open-record-sources.ts";
 import type { TimeSlicer } from "./time-slicer.ts";
 import type { PartitionBounds, RecordReader } from "./topic-reader.ts";
 

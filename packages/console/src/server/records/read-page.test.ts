@@ -5,10 +5,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compression } from "@samsa/protocol/records";
 import fc from "fast-check";
-import { FakePartition, FakeReader, type FakeRecord, type LogStep } from "../testing/fake-log.ts";
-import { logStep } from "../testing/log-steps.ts";
+import { type FakeLogEvent, FakePartition, FakeReader, type FakeRecord } from "../testing/fake-log.ts";
+import { arbitraryLogEvent } from "../testing/log-steps.ts";
+import { openRecordSources } from "./open-record-sources.ts";
 import { type Direction, readPage } from "./read-page.ts";
-import { sourcesOf } from "./sources-of.ts";
 
 const plainRecords = {
   records: [0, 1].map((timestamp) => ({ timestamp, isCompacted: false })),
@@ -48,9 +48,14 @@ function merged(logs: readonly (readonly FakeRecord[])[], direction: Direction):
 }
 
 test("paging in both directions matches what a consumer reads, despite concurrent writes and deletions", async () => {
-  const logs = fc.array(fc.array(logStep, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
+  const logs = fc.array(fc.array(arbitraryLogEvent, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
   const moves = fc.array(move, { minLength: 1, maxLength: 30, size: "max" });
-  const walk = async (steps: readonly LogStep[][], done: readonly Move[], bytesMax: number, isGrowing: boolean) => {
+  const walk = async (
+    steps: readonly FakeLogEvent[][],
+    done: readonly Move[],
+    bytesMax: number,
+    isGrowing: boolean,
+  ) => {
     const partitions = steps.map((each, index) => new FakePartition(index, each));
     for (const each of partitions) each.grow(5);
     const reader = new FakeReader(partitions, bytesMax, isGrowing);
@@ -66,7 +71,7 @@ test("paging in both directions matches what a consumer reads, despite concurren
           offset >= (from[of]?.offset ?? 0) === (direction === "newer");
         const ahead = partitions.map(({ readable }) => readable.filter(isAhead));
         const expected = merged(ahead, direction);
-        const sources = await sourcesOf(reader, { from, direction, count: limit });
+        const sources = await openRecordSources(reader, { from, direction, count: limit });
         const { records: taken, isAtEnd } = await readPage(sources, direction, limit);
         const inOrder = direction === "newer" ? taken : taken.toReversed();
         assert.deepEqual(
@@ -99,7 +104,7 @@ test("a page returns the records before a corrupt batch, and then the error", as
   };
   const read = async (offset: number) => {
     const from = [{ partition: 0, offset }];
-    return readPage(await sourcesOf(damaged, { from, direction: "newer", count: 9 }), "newer", 9);
+    return readPage(await openRecordSources(damaged, { from, direction: "newer", count: 9 }), "newer", 9);
   };
   const { records, isAtEnd } = await read(0);
   assert.deepEqual([records.length, isAtEnd], [2, false]);

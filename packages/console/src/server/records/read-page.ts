@@ -13,7 +13,7 @@ export interface MergedRecord {
 }
 
 /** Returns the source with the next record, without removing it; undefined if all sources are at their end. */
-export async function nextSource(
+export async function peekNextSource(
   sources: readonly RecordSource[],
   direction: Direction,
 ): Promise<RecordSource | undefined> {
@@ -46,7 +46,7 @@ export async function readPage(sources: readonly RecordSource[], direction: Dire
   let isAtEnd = false;
   try {
     for (;;) {
-      const source = await nextSource(sources, direction);
+      const source = await peekNextSource(sources, direction);
       const record = source?.head;
       isAtEnd = source === undefined;
       if (source === undefined || record === undefined || records.length === limit) break;

@@ -1,6 +1,6 @@
 /** Keys and values that name a schema in a registry: the page shows and searches them as JSON. */
-import { originOf, prepareRecord, type RawRecord } from "@samsa/client/internals";
-import type { ConsoleContext, SchemaReader, SchemaReading } from "../context.ts";
+import { prepareRecord, type RawRecord, recordOriginOf } from "@samsa/client/internals";
+import type { ConsoleContext, SchemaDecodedValue, SchemaReader } from "../context.ts";
 
 /** A registry that does not answer must not hold up the page. */
 const timeoutMs = 2000;
@@ -35,9 +35,9 @@ export function readBySchema(
   part: "key" | "value",
   record: RawRecord,
   schemas: SchemaReader | undefined,
-): SchemaReading | undefined {
+): SchemaDecodedValue | undefined {
   const bytes = record[part];
-  return bytes === null ? undefined : schemas?.read(bytes, originOf(schemas, part, record.headers));
+  return bytes === null ? undefined : schemas?.read(bytes, recordOriginOf(schemas, part, record.headers));
 }
 
 /** Returns the record with JSON in place of what names a schema. */

@@ -3,21 +3,21 @@
  * filters compare.
  */
 
-import type { SchemaReading } from "../context.ts";
+import type { SchemaDecodedValue } from "../context.ts";
 
 /** Bytes of a key or a value that are sent with the record. The complete bytes are a separate download. */
 const previewBytesMax = 2048;
 
-export interface ShownBytes {
+export interface BytesPreview {
   /** At most the first `previewBytesMax` bytes. */
   readonly base64: string;
   /** The complete length. */
   readonly size: number;
   /** If it names a schema: what the schema makes of it. Long text is cut. */
-  readonly bySchema?: SchemaReading;
+  readonly bySchema?: SchemaDecodedValue;
 }
 
-export function shownBytes(bytes: Buffer | null, bytesMax = previewBytesMax): ShownBytes | null {
+export function bytesPreviewOf(bytes: Buffer | null, bytesMax = previewBytesMax): BytesPreview | null {
   if (bytes === null) return null;
   return { base64: bytes.toString("base64", 0, Math.min(bytes.length, bytesMax)), size: bytes.length };
 }

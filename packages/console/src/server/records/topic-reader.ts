@@ -4,7 +4,7 @@
  * No request waits for records that are not written yet.
  */
 import { KafkaError } from "@samsa/client";
-import { Deadline, type ReadResult, readOnce } from "@samsa/client/internals";
+import { Deadline, fetchOnce, type ReadResult } from "@samsa/client/internals";
 import type { ConsoleContext } from "../context.ts";
 
 export type Isolation = "read_committed" | "read_uncommitted";
@@ -80,7 +80,7 @@ export class TopicReader {
     const deadline = new Deadline(this.#context.clock, responseMsMax, signal);
     const isReadCommitted = isolation !== "read_uncommitted";
     const options = { deadline, isReadCommitted, bytesMax };
-    const response = await readOnce(this.#context.kafka.cluster, { topic, partition, offset }, options);
+    const response = await fetchOnce(this.#context.kafka.cluster, { topic, partition, offset }, options);
     return { ...response, from: offset };
   }
 }

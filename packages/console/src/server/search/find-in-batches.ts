@@ -3,7 +3,13 @@
  * records are never decoded.
  */
 import { KafkaError } from "@samsa/client";
-import { type BatchLocation, batchesOf, FetchedRecords, keepHeaders, type RawRecord } from "@samsa/client/internals";
+import {
+  type BatchLocation,
+  batchesOf,
+  copyHeaderBytes,
+  FetchedRecords,
+  type RawRecord,
+} from "@samsa/client/internals";
 import { ProtocolError } from "@samsa/protocol";
 import {
   type RecordView,
@@ -150,7 +156,7 @@ function recordOf(view: RecordView, isAppendTime: boolean): RawRecord {
     leaderEpoch: -1,
     key,
     value,
-    headers: keepHeaders(view),
+    headers: copyHeaderBytes(view),
   };
 }
 

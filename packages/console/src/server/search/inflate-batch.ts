@@ -2,7 +2,7 @@
  * Decompresses the records of a batch without blocking the event loop: in a thread if the codec supports it, or in
  * steps.
  */
-import { beginInflation, type Compression, compression, decompress, inflateWork } from "@samsa/protocol/records";
+import { beginInflation, type Compression, compression, decompress, decompressTask } from "@samsa/protocol/records";
 import type { TimeSlicer } from "../records/time-slicer.ts";
 
 /** A batch that decompresses to more is refused, as in consumers. */
@@ -26,7 +26,7 @@ export async function inflateBatch(codec: Compression, stored: Buffer, turns: Ti
 
 function inflateElsewhere(codec: typeof compression.GZIP | typeof compression.ZSTD, stored: Buffer): Promise<Buffer> {
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
-  inflateWork(codec, stored, inflatedBytesMax).start((error, inflated) => {
+  decompressTask(codec, stored, inflatedBytesMax).start((error, inflated) => {
     if (inflated === undefined) reject(error);
     else resolve(inflated);
   });

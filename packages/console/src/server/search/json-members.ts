@@ -61,7 +61,7 @@ function withComparableNames(value: JsonObject): JsonObject {
 }
 
 /** Other characters may be escaped, such as `"\u00c5lesund"` by Python. */
-export function isPlainInJson(text: string): boolean {
+export function needsNoJsonEscape(text: string): boolean {
   return /^[\w .,:@-]+$/.test(text);
 }
 
@@ -75,5 +75,5 @@ function textsIn(expected: unknown): string[] {
     for (const each of Object.values(value)) collect(each);
   };
   collect(expected);
-  return [...texts].filter(isPlainInJson).toSorted((a, b) => b.length - a.length);
+  return [...texts].filter(needsNoJsonEscape).toSorted((a, b) => b.length - a.length);
 }

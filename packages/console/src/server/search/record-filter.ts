@@ -10,7 +10,7 @@ import type { RawRecord } from "@samsa/client/internals";
 import { jsonOf, textOf } from "../records/record-value.ts";
 import { celLoopMacros } from "./filter-tokens.ts";
 import { type Span, translateFilter } from "./friendly-filter.ts";
-import { isPlainInJson } from "./json-members.ts";
+import { needsNoJsonEscape } from "./json-members.ts";
 
 export interface RecordFilter {
   readonly matches: (partition: number, record: RawRecord) => boolean;
@@ -115,7 +115,7 @@ function textsIn({ op, args }: ASTNode): string[] {
   const [left, right] = args;
   const [field, text] = left.op === "value" ? [right, left] : [left, right];
   const isField = field.op === "." || field.op === "[]" || field.op === "id";
-  const isText = text.op === "value" && typeof text.args === "string" && isPlainInJson(text.args);
+  const isText = text.op === "value" && typeof text.args === "string" && needsNoJsonEscape(text.args);
   return isField && isText ? [text.args as string] : [];
 }
 

@@ -3,16 +3,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import fc from "fast-check";
-import { shownRecord } from "../records/shown-record.ts";
 import { TimeSlicer } from "../records/time-slicer.ts";
+import { toRecordDto } from "../records/to-record-dto.ts";
 import { FakePartition, FakeReader } from "../testing/fake-log.ts";
-import { logStep } from "../testing/log-steps.ts";
+import { arbitraryLogEvent } from "../testing/log-steps.ts";
 import { queryOf } from "./query.ts";
 import { newestMatches } from "./search-topic.ts";
 
 test("pages of search matches contain every record once, newest first in each partition", async () => {
   const turns = new TimeSlicer(createRealWorld({ logger: silentLogger }).clock);
-  const logs = fc.array(fc.array(logStep, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
+  const logs = fc.array(fc.array(arbitraryLogEvent, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
   const sizes = { pages: fc.integer({ min: 1, max: 12 }), bytes: fc.integer({ min: 1, max: 600 }) };
   await fc.assert(
     fc.asyncProperty(logs, sizes.pages, sizes.bytes, fc.nat(20), async (steps, countMax, bytesMax, start) => {
@@ -23,7 +23,7 @@ test("pages of search matches contain every record once, newest first in each pa
       const found = partitions.map((): number[] => []);
       let until = partitions.map(({ partition, end }) => ({ partition, offset: end }));
       for (let isOver = false; !isOver; ) {
-        const options = { query: queryOf({}), countMax, turns, keep: shownRecord };
+        const options = { query: queryOf({}), countMax, turns, keep: toRecordDto };
         const matches = await newestMatches(reader, { from, until }, options);
         let count = 0;
         while (!matches.isOver && count < countMax) {

@@ -1,10 +1,10 @@
 /** Searches a range of a topic, the newest records first. */
 
-import type { Position } from "../records/shown-record.ts";
-import { responseBytes } from "../records/sources-of.ts";
+import { responseBytes } from "../records/open-record-sources.ts";
+import type { Position } from "../records/to-record-dto.ts";
 import type { RecordReader } from "../records/topic-reader.ts";
-import { NewestMatches } from "./newest-matches.ts";
-import { type Match, OlderMatches, type OlderMatchesOptions } from "./older-matches.ts";
+import { BackwardMatchSource, type BackwardMatchSourceOptions, type Match } from "./backward-match-source.ts";
+import { MergedMatchSource } from "./merged-match-source.ts";
 
 export interface SearchedRange {
   readonly from: readonly Position[];
@@ -15,19 +15,19 @@ export interface SearchedRange {
 export async function newestMatches<Kept extends Match>(
   reader: RecordReader,
   { from, until = [] }: SearchedRange,
-  options: Pick<OlderMatchesOptions<Kept>, "query" | "countMax" | "turns" | "keep">,
-): Promise<NewestMatches<Kept>> {
+  options: Pick<BackwardMatchSourceOptions<Kept>, "query" | "countMax" | "turns" | "keep">,
+): Promise<MergedMatchSource<Kept>> {
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));
   const bounds = await reader.bounds([...starts.keys()]);
   const bytesMax = responseBytes(bounds.size);
-  return new NewestMatches(
+  return new MergedMatchSource(
     Array.from(bounds, ([partition, { start, end }]) => {
       const range = {
         from: Math.max(start, starts.get(partition) ?? start),
         end: Math.min(end, ends.get(partition) ?? end),
       };
-      return new OlderMatches({ ...options, ...range, reader, partition, bytesMax });
+      return new BackwardMatchSource({ ...options, ...range, reader, partition, bytesMax });
     }),
   );
 }

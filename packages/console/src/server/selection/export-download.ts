@@ -7,12 +7,12 @@ import type { FastifyInstance } from "fastify";
 import { type Static, Type } from "typebox";
 import { Value } from "typebox/value";
 import { failureOf, statusOf } from "../failure.ts";
-import { nextSource } from "../records/read-page.ts";
+import { peekNextSource } from "../records/read-page.ts";
 import type { RecordSource } from "../records/record-source.ts";
 import { TimeSlicer } from "../records/time-slicer.ts";
-import type { ContextOf } from "../sign-in/access.ts";
-import { chosenRecords, selectionSchema } from "./chosen-records.ts";
+import type { ContextResolver } from "../sign-in/access.ts";
 import { contentTypes, type ExportFormat, firstLine, lineOf } from "./export-format.ts";
+import { selectedRecords, selectionSchema } from "./selected-records.ts";
 
 const exportInput = Type.Object({
   ...selectionSchema,
@@ -25,7 +25,7 @@ export type ExportInput = Static<typeof exportInput>;
 /** Records are sent in chunks of about this length. */
 const pieceLength = 64 * 1024;
 
-export function serveExports(server: FastifyInstance, contextOf: ContextOf): void {
+export function serveExports(server: FastifyInstance, contextOf: ContextResolver): void {
   server.get<{ Querystring: { input?: string } }>("/export", async (request, reply) => {
     const input = inputOf(request.query.input);
     const context = contextOf(request);
@@ -34,7 +34,7 @@ export function serveExports(server: FastifyInstance, contextOf: ContextOf): voi
     const ending = new AbortController();
     reply.raw.once("close", () => ending.abort());
     try {
-      const { sources } = await chosenRecords(context, input, ending.signal);
+      const { sources } = await selectedRecords(context, input, ending.signal);
       const name = topic.replaceAll(/[^\w.-]/g, "_");
       return reply
         .header("content-disposition", `attachment; filename="${name}.${format}"`)
@@ -63,7 +63,7 @@ async function* piecesOf(
 ): AsyncGenerator<string> {
   let piece = firstLine(format);
   for (let count = 0; count < limit; count++) {
-    const source = await nextSource(sources, "newer");
+    const source = await peekNextSource(sources, "newer");
     if (source?.head === undefined) break;
     piece += lineOf(format, { partition: source.partition, record: source.head });
     source.take();

@@ -8,14 +8,14 @@ function nameOf({ headers }: FastifyRequest, cluster = ""): string {
 }
 
 /** Returns "" if the request has no cookie. */
-export function secretOf(request: FastifyRequest, cluster?: string): string {
+export function sessionSecretOf(request: FastifyRequest, cluster?: string): string {
   const start = `${nameOf(request, cluster)}=`;
   const cookies = (request.headers.cookie ?? "").split(";").map((cookie) => cookie.trim());
   return cookies.find((cookie) => cookie.startsWith(start))?.slice(start.length) ?? "";
 }
 
 /** Without a secret, the cookie is deleted. */
-export function cookieWith(request: FastifyRequest, secret: string, cluster?: string): string {
+export function sessionCookieHeader(request: FastifyRequest, secret: string, cluster?: string): string {
   // Behind a TLS proxy the request is plain HTTP, but its origin is HTTPS.
   const isEncrypted = request.protocol === "https" || request.headers.origin?.startsWith("https://") === true;
   const attributes = ["Path=/", "HttpOnly", "SameSite=Strict"];

@@ -4,9 +4,9 @@ import { Type } from "typebox";
 import { Value } from "typebox/value";
 import type { Clusters } from "../context.ts";
 import { failureOf } from "../failure.ts";
-import { cookieWith, secretOf } from "./session-cookie.ts";
+import { sessionCookieHeader, sessionSecretOf } from "./session-cookie.ts";
 import type { Sessions } from "./sessions.ts";
-import { signInRefusal } from "./sign-in-refusal.ts";
+import { signInError } from "./sign-in-error.ts";
 
 const credentials = Type.Object({
   name: Type.String({ minLength: 1, maxLength: 1000 }),
@@ -34,29 +34,29 @@ export function serveSignIn(
   clusters: Clusters | null = null,
 ): void {
   server.post("/api/visitor", async (request): Promise<{ readonly result: CurrentUser }> => {
-    const refusal = signInRefusal(request) ?? null;
+    const refusal = signInError(request) ?? null;
     const name =
-      refusal === null ? (sessions?.of(secretOf(request, sessions.cluster))?.context.userName ?? null) : null;
+      refusal === null ? (sessions?.of(sessionSecretOf(request, sessions.cluster))?.context.userName ?? null) : null;
     return { result: { signsIn: sessions !== undefined, name, refusal, clusters } };
   });
   if (sessions === undefined) return;
   server.post("/api/signIn", async (request, reply): Promise<{ readonly result: SignInResponse }> => {
-    const refusal = signInRefusal(request);
+    const refusal = signInError(request);
     if (refusal !== undefined) return { result: { refusal } };
     const { body } = request;
     if (!Value.Check(credentials, body)) return { result: { refusal: "Enter a user name and a password." } };
     try {
       const secret = await sessions.signIn(body, request.socket.remoteAddress ?? "");
-      sessions.end(secretOf(request, sessions.cluster));
-      reply.header("set-cookie", cookieWith(request, secret, sessions.cluster));
+      sessions.end(sessionSecretOf(request, sessions.cluster));
+      reply.header("set-cookie", sessionCookieHeader(request, secret, sessions.cluster));
       return { result: { refusal: null } };
     } catch (error) {
       return { result: { refusal: failureOf(error).message } };
     }
   });
   server.post("/api/signOut", async (request, reply) => {
-    sessions.end(secretOf(request, sessions.cluster));
-    reply.header("set-cookie", cookieWith(request, "", sessions.cluster));
+    sessions.end(sessionSecretOf(request, sessions.cluster));
+    reply.header("set-cookie", sessionCookieHeader(request, "", sessions.cluster));
     return { result: {} };
   });
 }

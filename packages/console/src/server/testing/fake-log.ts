@@ -7,7 +7,7 @@ import { buildControlBatch, buildRecordBatch, type Compression } from "@samsa/pr
 import type { FetchResult, PartitionBounds, RecordReader } from "../records/topic-reader.ts";
 
 /** The events of a partition, in order. */
-export type LogStep =
+export type FakeLogEvent =
   | {
       readonly records: readonly { readonly timestamp: number; readonly isCompacted: boolean }[];
       /** 0 if the records are not transactional. */
@@ -48,7 +48,7 @@ export class FakePartition {
   /** The end offset of each step. */
   readonly #ends: number[] = [];
 
-  constructor(partition: number, steps: readonly LogStep[]) {
+  constructor(partition: number, steps: readonly FakeLogEvent[]) {
     this.partition = partition;
     let offset = 0;
     for (const step of steps) {
@@ -61,7 +61,7 @@ export class FakePartition {
     return this.#transactions.find((each) => each.producerId === producerId && each.lastOffset === Infinity);
   }
 
-  #end({ ends, isCommitted }: Extract<LogStep, { ends: number }>, offset: number): number {
+  #end({ ends, isCommitted }: Extract<FakeLogEvent, { ends: number }>, offset: number): number {
     const transaction = this.#openOf(ends);
     if (transaction === undefined) return offset;
     transaction.lastOffset = offset;
@@ -79,7 +79,7 @@ export class FakePartition {
     return offset + 1;
   }
 
-  #append(step: Exclude<LogStep, { ends: number }>, offset: number): number {
+  #append(step: Exclude<FakeLogEvent, { ends: number }>, offset: number): number {
     const { records, producerId, compression, leavesHeader } = step;
     let transaction = producerId === 0 ? undefined : this.#openOf(producerId);
     if (transaction === undefined && producerId !== 0) {

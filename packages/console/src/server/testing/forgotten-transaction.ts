@@ -10,7 +10,7 @@ export const unverifiedTransactions = { "transaction.partition.verification.enab
 /** From version 12 on, the broker itself adds the partition to the transaction. */
 const api = { request: produceRequest, response: produceResponse, highestVersion: 9 };
 const timeoutMs = 10_000;
-export const forgottenProducer = 4000;
+export const hangingProducerId = 4000;
 
 /** Writes a record with that timestamp to partition 0 of the topic, and never ends the transaction. */
 export async function leaveTransactionOpen(port: number, topic: string, timestamp: number): Promise<void> {
@@ -19,7 +19,7 @@ export async function leaveTransactionOpen(port: number, topic: string, timestam
     ...{ tls: undefined, authenticate: undefined },
   });
   const records = buildRecordBatch({
-    ...{ producerId: forgottenProducer, producerEpoch: 3, baseSequence: 0, isTransactional: true },
+    ...{ producerId: hangingProducerId, producerEpoch: 3, baseSequence: 0, isTransactional: true },
     records: [{ timestamp, key: null, value: Buffer.from("forgotten") }],
   });
   try {

@@ -34,7 +34,7 @@ export interface FoundOffset {
   readonly timestamp: number;
 }
 
-export interface LedPartition {
+export interface PartitionWithLeader {
   readonly partition: number;
   readonly leader: number;
 }
@@ -48,7 +48,7 @@ interface Question {
 /** Returns the response of each partition's leader, by partition number. */
 export async function listOffsets(
   cluster: Cluster,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   { topic, timestamp, as = "consumer" }: Question,
   deadline: Deadline,
 ): Promise<ReadonlyMap<number, FoundOffset | KafkaError>> {

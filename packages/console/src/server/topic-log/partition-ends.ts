@@ -2,7 +2,7 @@
 import { KafkaError } from "@samsa/client";
 import type { Cluster, Deadline } from "@samsa/client/internals";
 import { errorMessageOf } from "../failure.ts";
-import { earliest, type FoundOffset, type LedPartition, latest, listOffsets } from "./list-offsets.ts";
+import { earliest, type FoundOffset, latest, listOffsets, type PartitionWithLeader } from "./list-offsets.ts";
 
 export interface PartitionEnds {
   readonly partition: number;
@@ -21,7 +21,7 @@ export interface PartitionEnds {
 export async function partitionEnds(
   cluster: Cluster,
   topic: string,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   deadline: Deadline,
 ): Promise<PartitionEnds[]> {
   const led = partitions.filter(({ leader }) => leader >= 0);

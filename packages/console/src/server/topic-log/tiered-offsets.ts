@@ -1,7 +1,7 @@
 /** Which offsets of a tiered topic are on the brokers, and which in remote storage. */
 import { type Admin, KafkaError } from "@samsa/client";
 import type { Cluster, Deadline } from "@samsa/client/internals";
-import { earliestLocal, type LedPartition, latestTiered, listOffsets } from "./list-offsets.ts";
+import { earliestLocal, latestTiered, listOffsets, type PartitionWithLeader } from "./list-offsets.ts";
 
 export interface TieredOffsets {
   /** The first offset on the broker that leads the partition. */
@@ -22,7 +22,7 @@ export async function isTiered(admin: Admin, topic: string): Promise<boolean> {
 export async function tieredOffsets(
   cluster: Cluster,
   topic: string,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   deadline: Deadline,
 ): Promise<ReadonlyMap<number, TieredOffsets>> {
   const led = partitions.filter(({ leader }) => leader >= 0);

@@ -5,7 +5,7 @@
 import { KafkaError } from "@samsa/client";
 import { type Cluster, Deadline } from "@samsa/client/internals";
 import type { GroupOffset } from "./committed-offsets.ts";
-import { offsetsOfGroups, type SurveyedGroup, surveyOf } from "./group-survey.ts";
+import { groupTopicIndexOf, type IndexedGroup, offsetsOfGroups } from "./group-topic-index.ts";
 import type { PartitionEnds } from "./partition-ends.ts";
 
 /** Groups that one step updates. */
@@ -14,7 +14,7 @@ const stepMsMax = 5000;
 /** Groups that a page shows: those with members first, then those with the most lag. */
 const groupsShownMax = 50;
 
-export interface GroupOnTopic {
+export interface TopicConsumerGroup {
   readonly groupId: string;
   readonly state: string;
   /** The number of unread records in all partitions with a committed offset. */
@@ -22,8 +22,8 @@ export interface GroupOnTopic {
   readonly cursors: readonly { readonly partition: number; readonly offset: number; readonly lag: number }[];
 }
 
-export interface GroupsOnTopic {
-  readonly groups: readonly GroupOnTopic[];
+export interface TopicConsumerGroups {
+  readonly groups: readonly TopicConsumerGroup[];
   /** The number of groups that are known to read the topic, including those that are not in `groups`. */
   readonly readers: number;
   /** Whether all groups of the cluster were checked. Until then there may be more readers. */
@@ -48,12 +48,12 @@ export class TopicGroupOffsets {
   }
 
   async step(partitions: readonly number[]): Promise<void> {
-    await surveyOf(this.#cluster).step();
+    await groupTopicIndexOf(this.#cluster).step();
     const deadline = new Deadline(this.#cluster.world.clock, stepMsMax);
-    const readers = surveyOf(this.#cluster).readersOf(this.#topic);
+    const readers = groupTopicIndexOf(this.#cluster).readersOf(this.#topic);
     const ids = new Set(readers.map(({ groupId }) => groupId));
     for (const id of this.#entries.keys()) if (!ids.has(id)) this.#entries.delete(id);
-    const requestedMs = ({ groupId }: SurveyedGroup): number => this.#entries.get(groupId)?.requestedMs ?? 0;
+    const requestedMs = ({ groupId }: IndexedGroup): number => this.#entries.get(groupId)?.requestedMs ?? 0;
     const next = readers.toSorted((a, b) => requestedMs(a) - requestedMs(b)).slice(0, groupsOfStepMax);
     const byBroker = Map.groupBy(next, ({ broker }) => broker);
     await Promise.all(Array.from(byBroker, ([broker, groups]) => this.#ask(broker, groups, partitions, deadline)));
@@ -61,7 +61,7 @@ export class TopicGroupOffsets {
 
   async #ask(
     broker: number,
-    groups: readonly SurveyedGroup[],
+    groups: readonly IndexedGroup[],
     partitions: readonly number[],
     deadline: Deadline,
   ): Promise<void> {
@@ -77,11 +77,11 @@ export class TopicGroupOffsets {
     }
   }
 
-  groupsAt(ends: readonly PartitionEnds[]): GroupsOnTopic {
+  groupsAt(ends: readonly PartitionEnds[]): TopicConsumerGroups {
     const endOf = new Map(ends.map(({ partition, highWatermark }) => [partition, highWatermark]));
-    const survey = surveyOf(this.#cluster);
+    const survey = groupTopicIndexOf(this.#cluster);
     const readers = survey.readersOf(this.#topic);
-    const groups = readers.flatMap(({ groupId, state }): GroupOnTopic[] => {
+    const groups = readers.flatMap(({ groupId, state }): TopicConsumerGroup[] => {
       const entry = this.#entries.get(groupId);
       if (entry === undefined || entry.offsets.size === 0) return [];
       const cursors = Array.from(entry.offsets, ([partition, { offset, lag }]) => ({
@@ -91,7 +91,7 @@ export class TopicGroupOffsets {
       }));
       return [{ groupId, state, cursors, lag: cursors.reduce((sum, { lag }) => sum + lag, 0) }];
     });
-    const isIdle = ({ state }: GroupOnTopic): number => (state === "Empty" || state === "Dead" ? 1 : 0);
+    const isIdle = ({ state }: TopicConsumerGroup): number => (state === "Empty" || state === "Dead" ? 1 : 0);
     const shown = groups.toSorted((a, b) => isIdle(a) - isIdle(b) || b.lag - a.lag).slice(0, groupsShownMax);
     return {
       groups: shown,

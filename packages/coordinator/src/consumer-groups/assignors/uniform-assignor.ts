@@ -5,11 +5,11 @@
 
 import { inHashOrder } from "../../runtime/hash-order.ts";
 import { javaHash } from "../../runtime/java-hash.ts";
-import { assignMixedTopics } from "./assign-mixed-topics.ts";
-import { assignSameTopics } from "./assign-same-topics.ts";
+import { assignHeterogeneous } from "./assign-heterogeneous.ts";
+import { assignHomogeneous } from "./assign-homogeneous.ts";
 import type { Assignor } from "./assignor.ts";
 
 export const uniformAssignor: Assignor = (group) => {
   const members = inHashOrder(group.members, ({ id }) => javaHash(id));
-  return group.isUniform ? assignSameTopics({ ...group, members }) : assignMixedTopics({ ...group, members });
+  return group.isUniform ? assignHomogeneous({ ...group, members }) : assignHeterogeneous({ ...group, members });
 };

@@ -5,8 +5,8 @@ import type {
   ConsumerGroupMemberMetadataValue,
 } from "@samsa/protocol/messages/consumer-group-member-metadata-value";
 import { isSameSet } from "../../groups/assignment.ts";
-import { type HeartbeatMember, isSameClient } from "../../groups/heartbeat-group.ts";
 import { memberEpoch } from "../../groups/members/member-epoch.ts";
+import { hasSameClientDetails, type ModernGroupMember } from "../../groups/modern-group.ts";
 import { fromRecord, noPartitions, type PartitionEpochs } from "../../groups/partition-epochs.ts";
 
 /** Member states, as numbered in records. */
@@ -19,7 +19,7 @@ export const memberState = {
   unreleased: 2,
 } as const;
 
-export interface ConsumerMember extends HeartbeatMember {
+export interface ConsumerMember extends ModernGroupMember {
   readonly topicNames: ReadonlySet<string>;
   /** Empty if there is none. */
   readonly topicRegex: string;
@@ -90,7 +90,7 @@ export function isReconciled({ state, epoch }: ConsumerMember, targetEpoch: numb
 /** Whether the subscriptions and client details are equal. */
 export function isSameMetadata(a: ConsumerMember, b: ConsumerMember): boolean {
   return (
-    isSameClient(a, b) &&
+    hasSameClientDetails(a, b) &&
     a.topicRegex === b.topicRegex &&
     a.serverAssignor === b.serverAssignor &&
     isSameSet(a.topicNames, b.topicNames) &&

@@ -82,7 +82,7 @@ function unreleased(present: ConsumerMember, memberId: string, instanceId: strin
 }
 
 /** Returns the member updated with this heartbeat. Omitted fields do not change. */
-export function withHeartbeat(
+export function memberAfterHeartbeat(
   member: ConsumerMember,
   request: ConsumerGroupHeartbeatRequest,
   { clientId, clientHost }: RequestContext,

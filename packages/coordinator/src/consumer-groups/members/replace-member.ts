@@ -5,7 +5,12 @@ import type { GroupChange } from "../../groups/group-change.ts";
 import { memberEpoch } from "../../groups/members/member-epoch.ts";
 import { cancelTimers } from "../../groups/members/member-timers.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
-import { currentAssignmentRecord, memberRecord, memberTombstones, targetRecord } from "../consumer-group-records.ts";
+import {
+  currentAssignmentRecord,
+  memberRecord,
+  memberTombstones,
+  targetAssignmentRecord,
+} from "../consumer-group-records.ts";
 import type { ConsumerMember } from "./consumer-member.ts";
 
 export function replaceMember(
@@ -19,7 +24,7 @@ export function replaceMember(
   change.records.push(
     ...memberTombstones(group.id, present.id),
     memberRecord(group.id, member),
-    targetRecord(group.id, memberId, group.targets.get(present.id) ?? noAssignment),
+    targetAssignmentRecord(group.id, memberId, group.targets.get(present.id) ?? noAssignment),
     currentAssignmentRecord(group.id, member),
   );
   change.whenAppended(() => cancelTimers(state, { groupId: group.id, memberId: present.id }));

@@ -14,10 +14,10 @@ import {
   memberRecord,
   partitionMetadataTombstone,
 } from "../consumer-group-records.ts";
-import { reconcileMember, type Target } from "../reconciliation.ts";
+import { reconcileMember, type TargetAssignment } from "../reconciliation.ts";
 import { type RegexSubscription, updateRegex } from "../regexes/topic-regexes.ts";
 import { subscribedTopics, topicsOf } from "../subscribed-topics.ts";
-import { membersIncluding, targetFor } from "../target-assignment.ts";
+import { membersWithUpdate, targetAssignmentFor } from "../target-assignment.ts";
 import { type ConsumerMember, isReconciled, isSameMetadata, memberState } from "./consumer-member.ts";
 import { cancelDeadline, setRevocationDeadline } from "./member-deadlines.ts";
 
@@ -30,7 +30,7 @@ export interface MemberUpdate extends RegexSubscription {
 export function updateMember(update: MemberUpdate, change: GroupChange): ConsumerMember | ApiError {
   const subscription = updateSubscription(update, change);
   if (isError(subscription)) return subscription;
-  const target = targetFor(update, subscription.groupEpoch, change);
+  const target = targetAssignmentFor(update, subscription.groupEpoch, change);
   return reconcile(update, target, subscription.hasChanged, change);
 }
 
@@ -51,7 +51,7 @@ export function updateSubscription(
 }
 
 function updateEpoch({ state, group, member }: MemberUpdate, hasChanged: boolean, change: GroupChange): number {
-  const topicNames = () => subscribedTopics(membersIncluding(group, member), group.regexes);
+  const topicNames = () => subscribedTopics(membersWithUpdate(group, member), group.regexes);
   const epoch = updateGroupEpoch(state, group, { hasChanged: hasChanged, topicNames }, epochRecord, change);
   if (group.hasPartitionMetadata) change.records.push(partitionMetadataTombstone(group.id));
   return epoch;
@@ -59,7 +59,7 @@ function updateEpoch({ state, group, member }: MemberUpdate, hasChanged: boolean
 
 function reconcile(
   update: MemberUpdate,
-  target: Target,
+  target: TargetAssignment,
   hasSubscriptionChanged: boolean,
   change: GroupChange,
 ): ConsumerMember | ApiError {

@@ -1,6 +1,6 @@
 /** Downgrades a consumer group to a classic group when its last member with the new protocol leaves (KIP-848). */
 import { ClassicGroup } from "../../classic-groups/classic-group.ts";
-import { type ClassicMember, metadataFor, noBytes } from "../../classic-groups/classic-member.ts";
+import { type ClassicMember, noBytes, protocolMetadataOf } from "../../classic-groups/classic-member.ts";
 import { rebalanceWithoutRequest, renewSession } from "../../classic-groups/rebalance.ts";
 import type { GroupState } from "../../group-coordinator/group-state.ts";
 import { noAssignment } from "../../groups/assignment.ts";
@@ -41,7 +41,7 @@ export function downgradeGroup(
   );
   const record = classic.recorded((member) => {
     const assignment = assignments.get(member.id) ?? noAssignment;
-    return writeAssignment(assignment, metadataFor(member, classic.protocol), state.services.image());
+    return writeAssignment(assignment, protocolMetadataOf(member, classic.protocol), state.services.image());
   });
   change.records.push(...group.deletionRecords(), record);
   change.whenAppended(() => {

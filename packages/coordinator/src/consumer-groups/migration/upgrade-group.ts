@@ -5,7 +5,7 @@
  */
 import { errorCode } from "@samsa/protocol";
 import type { ClassicGroup } from "../../classic-groups/classic-group.ts";
-import { type ClassicMember, metadataFor } from "../../classic-groups/classic-member.ts";
+import { type ClassicMember, protocolMetadataOf } from "../../classic-groups/classic-member.ts";
 import { refusedJoin } from "../../classic-groups/member-responses.ts";
 import type { GroupState } from "../../group-coordinator/group-state.ts";
 import type { ApiError } from "../../groups/api-error.ts";
@@ -19,8 +19,8 @@ import {
   currentAssignmentRecord,
   epochRecord,
   memberRecord,
+  targetAssignmentRecord,
   targetEpochRecord,
-  targetRecord,
 } from "../consumer-group-records.ts";
 import { type ConsumerMember, newMember } from "../members/consumer-member.ts";
 import { setDeadline } from "../members/member-deadlines.ts";
@@ -64,7 +64,7 @@ const malformed = "the embedded consumer protocol is malformed";
 function upgradeMember({ services }: GroupState, classic: ClassicGroup, member: ClassicMember): Upgraded | string {
   const { generation } = classic;
   // Before its first generation a group has no selected protocol.
-  const subscription = readSubscription(metadataFor(member, classic.protocol ?? classic.selectProtocol()));
+  const subscription = readSubscription(protocolMetadataOf(member, classic.protocol ?? classic.selectProtocol()));
   const assignment = readAssignment(member.assignment, services.image());
   if (assignment === "custom") return "an unsupported custom assignor is in use";
   if (subscription === undefined || assignment === "malformed") return malformed;
@@ -92,7 +92,7 @@ function recordsOf(state: GroupState, { id, generation }: ClassicGroup, upgraded
   return [
     ...members.map((member) => memberRecord(id, member)),
     epochRecord(id, generation, hash),
-    ...upgraded.map(({ member, assignment }) => targetRecord(id, member.id, assignment)),
+    ...upgraded.map(({ member, assignment }) => targetAssignmentRecord(id, member.id, assignment)),
     targetEpochRecord(id, generation, 0),
     ...members.map((member) => currentAssignmentRecord(id, member)),
   ];

@@ -24,7 +24,7 @@ interface LookUp {
 
 const keyOf = (groupId: string): string => `regexes ${groupId}`;
 
-export function isLookingUp({ services }: GroupState, { id }: ConsumerGroup): boolean {
+export function isResolvingRegexes({ services }: GroupState, { id }: ConsumerGroup): boolean {
   return services.isScheduled(keyOf(id));
 }
 

@@ -10,9 +10,9 @@ import type { GroupChange } from "../../groups/group-change.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
 import { regexTombstone } from "../consumer-group-records.ts";
 import type { ConsumerMember } from "../members/consumer-member.ts";
-import { membersIncluding } from "../target-assignment.ts";
+import { membersWithUpdate } from "../target-assignment.ts";
 import { regexError } from "./regex-error.ts";
-import { isLookingUp, lookUpRegexes } from "./regex-lookup.ts";
+import { isResolvingRegexes, lookUpRegexes } from "./regex-lookup.ts";
 
 /** The shortest interval at which a group's expressions are resolved. */
 const lookUpIntervalMinMs = 10_000;
@@ -45,11 +45,11 @@ export function updateRegex(subscription: RegexSubscription, change: GroupChange
 
 function lookUpWhenDue(subscription: RegexSubscription, isNew: boolean, change: GroupChange): void {
   const { state, group, member, mayDescribe } = subscription;
-  if (isLookingUp(state, group)) return;
+  if (isResolvingRegexes(state, group)) return;
   const lastMs = group.regexes.values().next().value?.timestampMs ?? Number.NEGATIVE_INFINITY;
   const now = state.services.nowMs();
   if (now <= lastMs + lookUpIntervalMinMs) return;
-  const regexes = new Set(membersIncluding(group, member).map(({ topicRegex }) => topicRegex));
+  const regexes = new Set(membersWithUpdate(group, member).map(({ topicRegex }) => topicRegex));
   regexes.delete("");
   const isDue =
     isNew ||

@@ -4,8 +4,8 @@
  */
 import type { GroupState } from "../../group-coordinator/group-state.ts";
 import { GroupChange } from "../group-change.ts";
-import type { HeartbeatGroup, HeartbeatMember } from "../heartbeat-group.ts";
-import { type MemberName, type TimerKind, timerKey } from "./member-timers.ts";
+import type { ModernGroup, ModernGroupMember } from "../modern-group.ts";
+import { type GroupMemberKey, type TimerKind, timerKey } from "./member-timers.ts";
 
 export interface MemberDeadlines<Member> {
   /**
@@ -15,19 +15,19 @@ export interface MemberDeadlines<Member> {
   setDeadline(
     state: GroupState,
     kind: TimerKind,
-    name: MemberName,
+    name: GroupMemberKey,
     delayMs: number,
     isMissed?: (member: Member) => boolean,
   ): void;
   /** Keeps an existing deadline: a repeated request for a step gives the member no more time. */
-  setFirstDeadline(state: GroupState, kind: TimerKind, name: MemberName, delayMs: number): void;
+  setFirstDeadline(state: GroupState, kind: TimerKind, name: GroupMemberKey, delayMs: number): void;
   /** The deadline for releasing revoked partitions or tasks. */
   setRevocationDeadline(state: GroupState, groupId: string, member: Member): void;
-  cancelDeadline(state: GroupState, kind: TimerKind, name: MemberName): void;
+  cancelDeadline(state: GroupState, kind: TimerKind, name: GroupMemberKey): void;
 }
 
 /** Returns the deadline functions of one type of group; `remove` removes a member from it. */
-export function memberDeadlines<Member extends HeartbeatMember, Kind extends HeartbeatGroup<Member>>(
+export function memberDeadlines<Member extends ModernGroupMember, Kind extends ModernGroup<Member>>(
   kindOfGroup: abstract new (id: string) => Kind,
   remove: (state: GroupState, group: Kind, member: Member, change: GroupChange) => void,
 ): MemberDeadlines<Member> {

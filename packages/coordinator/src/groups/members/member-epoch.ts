@@ -1,7 +1,7 @@
 /** Member epochs: special values, and which epochs are refused. */
 import { errorCode } from "@samsa/protocol";
 import type { ApiError } from "../api-error.ts";
-import type { HeartbeatMember } from "../heartbeat-group.ts";
+import type { ModernGroupMember } from "../modern-group.ts";
 
 export const memberEpoch = {
   joining: 0,
@@ -15,7 +15,7 @@ export const memberEpoch = {
  * missed a response, but only if it reports no partitions other than its own (`hasOnlyItsOwn`).
  */
 export function memberEpochError(
-  member: HeartbeatMember,
+  member: ModernGroupMember,
   { epoch, hasOnlyItsOwn, type }: { readonly epoch: number; readonly hasOnlyItsOwn: boolean; readonly type: string },
 ): ApiError | undefined {
   if (epoch === member.epoch) return undefined;

@@ -8,16 +8,16 @@ import type { GroupState } from "../../group-coordinator/group-state.ts";
 const kinds = ["session", "rebalance", "join", "sync"] as const;
 export type TimerKind = (typeof kinds)[number];
 
-export interface MemberName {
+export interface GroupMemberKey {
   readonly groupId: string;
   readonly memberId: string;
 }
 
 /** The length makes the key unambiguous, since a group id may contain spaces. */
-export function timerKey(kind: TimerKind, { groupId, memberId }: MemberName): string {
+export function timerKey(kind: TimerKind, { groupId, memberId }: GroupMemberKey): string {
   return `member ${kind} ${groupId.length} ${groupId} ${memberId}`;
 }
 
-export function cancelTimers({ services }: GroupState, member: MemberName): void {
+export function cancelTimers({ services }: GroupState, member: GroupMemberKey): void {
   for (const kind of kinds) services.cancel(timerKey(kind, member));
 }

@@ -6,7 +6,7 @@
  */
 import { inHashOrder } from "../../runtime/hash-order.ts";
 
-export interface PooledPartition {
+export interface UnassignedPartition {
   readonly topicId: string;
   readonly partition: number;
   /** The partition's Java hash. */
@@ -15,14 +15,14 @@ export interface PooledPartition {
 
 export interface PartitionPool {
   /** The partitions to distribute. */
-  readonly partitions: readonly PooledPartition[];
+  readonly partitions: readonly UnassignedPartition[];
   /** The members' current partitions, by member index. */
-  readonly held: readonly (readonly PooledPartition[])[];
+  readonly held: readonly (readonly UnassignedPartition[])[];
   /** The indexes of the members that get partitions, in ascending order. */
   readonly takers: readonly number[];
 }
 
-type Shares = readonly Set<PooledPartition>[];
+type Shares = readonly Set<UnassignedPartition>[];
 
 /** Returns the partitions by member index. */
 export function distributePartitions(pool: PartitionPool): Shares {
@@ -50,13 +50,13 @@ function limitsOf({ partitions, takers }: PartitionPool, membersPerPartition: nu
   return new Map(takers.map((member, index) => [member, Math.ceil(each * (index + 1)) - Math.ceil(each * index)]));
 }
 
-function withoutSurplus(own: readonly PooledPartition[], limit: number): readonly PooledPartition[] {
+function withoutSurplus(own: readonly UnassignedPartition[], limit: number): readonly UnassignedPartition[] {
   return own.length <= limit ? own : inHashOrder(own, ({ hash }) => hash).slice(own.length - limit);
 }
 
 /** The members of each partition. As in Kafka, partitions that already have members come first. */
-function holdersOf({ partitions, held }: PartitionPool): Map<PooledPartition, number[]> {
-  const holders = new Map<PooledPartition, number[]>();
+function holdersOf({ partitions, held }: PartitionPool): Map<UnassignedPartition, number[]> {
+  const holders = new Map<UnassignedPartition, number[]>();
   for (const [member, own] of held.entries()) {
     for (const partition of own) {
       const members = holders.get(partition);
@@ -69,7 +69,7 @@ function holdersOf({ partitions, held }: PartitionPool): Map<PooledPartition, nu
 }
 
 interface Missing {
-  readonly inOrder: readonly (readonly [PooledPartition, readonly number[]])[];
+  readonly inOrder: readonly (readonly [UnassignedPartition, readonly number[]])[];
   readonly unfilled: number[];
   readonly limits: ReadonlyMap<number, number>;
   readonly membersPerPartition: number;

@@ -7,7 +7,7 @@
 import type { Assignment } from "../../groups/assignment.ts";
 import { inHashOrder, uuidHash } from "../../runtime/hash-order.ts";
 import { javaHash } from "../../runtime/java-hash.ts";
-import { distributePartitions, type PartitionPool, type PooledPartition } from "./distribute-partitions.ts";
+import { distributePartitions, type PartitionPool, type UnassignedPartition } from "./distribute-partitions.ts";
 
 export interface ShareMemberToAssign {
   readonly id: string;
@@ -75,9 +75,9 @@ function heldOf(assigned: Assignment, topicId: string): readonly number[] {
 
 /** Returns a function that always returns the same object for the same partition. */
 function poolOf(hashOf: (topicId: string, partition: number) => number) {
-  const topics = new Map<string, Map<number, PooledPartition>>();
-  return (topicId: string, partitions: readonly number[]): PooledPartition[] => {
-    const known = topics.get(topicId) ?? new Map<number, PooledPartition>();
+  const topics = new Map<string, Map<number, UnassignedPartition>>();
+  return (topicId: string, partitions: readonly number[]): UnassignedPartition[] => {
+    const known = topics.get(topicId) ?? new Map<number, UnassignedPartition>();
     topics.set(topicId, known);
     return partitions.map((partition) => {
       const pooled = known.get(partition) ?? { topicId, partition, hash: hashOf(topicId, partition) };

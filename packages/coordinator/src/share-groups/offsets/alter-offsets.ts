@@ -12,14 +12,17 @@ import type { CoordinatorOperation } from "../../runtime/coordinator-operation.t
 import { toOffset } from "../../share-state/share-state-record.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
-import { initializingRecord, type NewState } from "../states/initialize-missing.ts";
-import type { StateTopic } from "../states/state-topics.ts";
+import {
+  initializingPartitionsRecord,
+  type SharePartitionToInitialize,
+} from "../states/initialize-missing-share-states.ts";
+import type { TopicWithShareState } from "../states/state-topics.ts";
 import { shareGroupForAdmin, unknownPartition } from "./administered-group.ts";
 
 export interface OffsetAlteration {
   /** The response if all state can be initialized. */
   readonly response: AlterShareGroupOffsetsResponse;
-  readonly newStates: readonly NewState[];
+  readonly newStates: readonly SharePartitionToInitialize[];
 }
 
 export const alterOffsets: CoordinatorOperation<
@@ -32,8 +35,8 @@ export const alterOffsets: CoordinatorOperation<
     const group = shareGroupForAdmin(state, groupId) ?? new ShareGroup(groupId);
     if (isError(group)) return { records: [], response: refused(group) };
     const image = state.services.image();
-    const altered = new Map<string, StateTopic>();
-    const newStates: NewState[] = [];
+    const altered = new Map<string, TopicWithShareState>();
+    const newStates: SharePartitionToInitialize[] = [];
     const responses = topics.map(({ topicName, partitions }) => {
       const topic = image.topics.topic(topicName);
       const known = partitions.filter(({ partitionIndex }) => topic?.partitions.has(partitionIndex) === true);
@@ -54,7 +57,7 @@ export const alterOffsets: CoordinatorOperation<
         })),
       };
     });
-    const records = altered.size === 0 ? [] : [initializingRecord(state, group, altered)];
+    const records = altered.size === 0 ? [] : [initializingPartitionsRecord(state, group, altered)];
     return { records, response: { response: { ...nothing, responses }, newStates } };
   },
   refuse: (_request, code) => refused({ code, message: null }),
@@ -68,7 +71,7 @@ function refused({ code, message }: ApiError): OffsetAlteration {
 }
 
 /** Returns the response if the state of these partitions could not be initialized. */
-export function withFailures(
+export function withInitializationErrors(
   response: AlterShareGroupOffsetsResponse,
   errors: ReadonlyMap<SharePartitionKey, number>,
 ): AlterShareGroupOffsetsResponse {

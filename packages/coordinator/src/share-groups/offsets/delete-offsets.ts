@@ -15,7 +15,7 @@ import type { CoordinatorOperation } from "../../runtime/coordinator-operation.t
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import { allPartitionsOf } from "../states/begin-deletion.ts";
-import { keysOf, stateTopicsRecord } from "../states/state-topics.ts";
+import { keysOf, statePartitionMetadataRecord } from "../states/state-topics.ts";
 import { shareGroupForAdmin, unknownPartition } from "./administered-group.ts";
 
 export interface OffsetDeletion {
@@ -58,7 +58,7 @@ export const deleteOffsets: CoordinatorOperation<
     const ids = new Set(topics.map(({ topicId }) => topicId));
     const initialized = new Map([...states.initialized].filter(([topicId]) => !ids.has(topicId)));
     const next = { ...states, initialized, deleting: new Set([...states.deleting, ...ids]) };
-    const records = topics.length === 0 ? [] : [stateTopicsRecord(groupId, next, image)];
+    const records = topics.length === 0 ? [] : [statePartitionMetadataRecord(groupId, next, image)];
     return { records, response: { response: { ...nothing, responses }, topics } };
   },
   refuse: (_request, code) => refused({ code, message: null }),
@@ -77,7 +77,7 @@ export const recordDeletedOffsets: CoordinatorOperation<GroupState, GroupRecord,
     if (states === undefined || topicIds.size === 0) return { records: [], response: errorCode.NONE };
     const deleting = new Set([...states.deleting].filter((topicId) => !topicIds.has(topicId)));
     const next = { ...states, deleting };
-    return { records: [stateTopicsRecord(groupId, next, services.image())], response: errorCode.NONE };
+    return { records: [statePartitionMetadataRecord(groupId, next, services.image())], response: errorCode.NONE };
   },
   refuse: (_topics, error) => error,
 };

@@ -9,12 +9,12 @@ import type { CoordinatorOperation } from "../../runtime/coordinator-operation.t
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import {
+  emptyStatePartitionMetadata,
   keysOf,
-  mergeStateTopics,
-  noStateTopics,
+  mergePartitionSets,
   type PartitionsWithState,
-  type StateTopic,
-  stateTopicsRecord,
+  statePartitionMetadataRecord,
+  type TopicWithShareState,
 } from "./state-topics.ts";
 
 export interface StatesToDelete {
@@ -32,10 +32,10 @@ export const beginDeletion: CoordinatorOperation<GroupState, GroupRecord, string
       return { records: [], response: { errorCode: error, states: [] } };
     }
     const { initialized, initializing, deleting } = group.states;
-    const topics = mergeStateTopics(mergeStateTopics(initialized, initializing), allPartitionsOf(state, deleting));
-    const record = stateTopicsRecord(
+    const topics = mergePartitionSets(mergePartitionSets(initialized, initializing), allPartitionsOf(state, deleting));
+    const record = statePartitionMetadataRecord(
       groupId,
-      { ...noStateTopics, deleting: new Set(topics.keys()) },
+      { ...emptyStatePartitionMetadata, deleting: new Set(topics.keys()) },
       state.services.image(),
     );
     return { records: [record], response: { errorCode: errorCode.NONE, states: keysOf(groupId, topics) } };
@@ -46,7 +46,7 @@ export const beginDeletion: CoordinatorOperation<GroupState, GroupRecord, string
 /** Returns all partitions, because it is unknown which of them an earlier deletion has missed. */
 export function allPartitionsOf({ services }: GroupState, topicIds: Iterable<string>): PartitionsWithState {
   const { topics } = services.image();
-  const whole = new Map<string, StateTopic>();
+  const whole = new Map<string, TopicWithShareState>();
   for (const topicId of topicIds) {
     const topic = topics.topicById(topicId);
     if (topic !== undefined) whole.set(topicId, { name: topic.name, partitions: new Set(topic.partitions.keys()) });

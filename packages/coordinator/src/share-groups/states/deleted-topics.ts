@@ -2,7 +2,7 @@
 import type { GroupState } from "../../group-coordinator/group-state.ts";
 import { ShareGroup } from "../share-group.ts";
 import type { ShareGroupRecord } from "../share-group-records.ts";
-import { type PartitionsWithState, stateTopicsRecord } from "./state-topics.ts";
+import { type PartitionsWithState, statePartitionMetadataRecord } from "./state-topics.ts";
 
 export function forgetDeletedTopics(state: GroupState): void {
   // The records are rebuilt for each attempt, because the groups may change meanwhile.
@@ -22,5 +22,5 @@ function recordsWithoutDeleted({ services }: GroupState, { id, states }: ShareGr
   if ([...initializing.keys(), ...initialized.keys(), ...deleting].every(exists)) return [];
   const present = (topics: PartitionsWithState) => new Map([...topics].filter(([topicId]) => exists(topicId)));
   const left = { ...states, initializing: present(initializing), initialized: present(initialized) };
-  return [stateTopicsRecord(id, { ...left, deleting: new Set([...deleting].filter(exists)) }, image)];
+  return [statePartitionMetadataRecord(id, { ...left, deleting: new Set([...deleting].filter(exists)) }, image)];
 }

@@ -8,9 +8,14 @@ import type { GroupRecord } from "../../groups/group-record.ts";
 import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
-import { mergeStateTopics, selectStateTopics, stateTopicsRecord, subtractStateTopics } from "./state-topics.ts";
+import {
+  mergePartitionSets,
+  selectPartitions,
+  statePartitionMetadataRecord,
+  subtractPartitionSets,
+} from "./state-topics.ts";
 
-export interface NewStatesOutcome {
+export interface StateInitializationResult {
   readonly groupId: string;
   readonly made: readonly SharePartitionKey[];
   /** These are retried with the next heartbeat. */
@@ -21,15 +26,16 @@ export interface NewStatesOutcome {
  * The response is an error code. Partitions that are no longer being initialized, because the group or topic is gone,
  * are ignored.
  */
-export const recordInitializedStates: CoordinatorOperation<GroupState, GroupRecord, NewStatesOutcome, number> = {
-  handle({ groups, services }, { groupId, made, failed }) {
-    const group = groups.get(groupId);
-    const states = group instanceof ShareGroup ? group.states : undefined;
-    const over = selectStateTopics(states?.initializing ?? new Map(), [...made, ...failed]);
-    if (states === undefined || over.size === 0) return { records: [], response: errorCode.NONE };
-    const initialized = mergeStateTopics(states.initialized, selectStateTopics(states.initializing, made));
-    const next = { ...states, initialized, initializing: subtractStateTopics(states.initializing, over) };
-    return { records: [stateTopicsRecord(groupId, next, services.image())], response: errorCode.NONE };
-  },
-  refuse: (_outcome, error) => error,
-};
+export const recordInitializedStates: CoordinatorOperation<GroupState, GroupRecord, StateInitializationResult, number> =
+  {
+    handle({ groups, services }, { groupId, made, failed }) {
+      const group = groups.get(groupId);
+      const states = group instanceof ShareGroup ? group.states : undefined;
+      const over = selectPartitions(states?.initializing ?? new Map(), [...made, ...failed]);
+      if (states === undefined || over.size === 0) return { records: [], response: errorCode.NONE };
+      const initialized = mergePartitionSets(states.initialized, selectPartitions(states.initializing, made));
+      const next = { ...states, initialized, initializing: subtractPartitionSets(states.initializing, over) };
+      return { records: [statePartitionMetadataRecord(groupId, next, services.image())], response: errorCode.NONE };
+    },
+    refuse: (_outcome, error) => error,
+  };

@@ -7,15 +7,15 @@ import type { ShareGroupStatePartitionMetadataValue } from "@samsa/protocol/mess
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import type { ShareGroupRecord } from "../share-group-records.ts";
 
-export interface StateTopic {
+export interface TopicWithShareState {
   readonly name: string;
   readonly partitions: ReadonlySet<number>;
 }
 
 /** By topic id. Invariant: no topic has an empty set of partitions. */
-export type PartitionsWithState = ReadonlyMap<string, StateTopic>;
+export type PartitionsWithState = ReadonlyMap<string, TopicWithShareState>;
 
-export interface StateTopics {
+export interface StatePartitionMetadata {
   /** Partitions whose state is being initialized. */
   readonly initializing: PartitionsWithState;
   readonly initialized: PartitionsWithState;
@@ -25,14 +25,14 @@ export interface StateTopics {
   readonly sinceMs: number;
 }
 
-export const noStateTopics: StateTopics = {
+export const emptyStatePartitionMetadata: StatePartitionMetadata = {
   initializing: new Map(),
   initialized: new Map(),
   deleting: new Set(),
   sinceMs: 0,
 };
 
-export function fromRecord(value: ShareGroupStatePartitionMetadataValue, sinceMs: number): StateTopics {
+export function fromRecord(value: ShareGroupStatePartitionMetadataValue, sinceMs: number): StatePartitionMetadata {
   const { initializingTopics, initializedTopics, deletingTopics } = value;
   return {
     initializing: fromList(initializingTopics),
@@ -51,7 +51,11 @@ function fromList(topics: RecordedTopics): PartitionsWithState {
   );
 }
 
-export function stateTopicsRecord(groupId: string, states: StateTopics, image: MetadataImage): ShareGroupRecord {
+export function statePartitionMetadataRecord(
+  groupId: string,
+  states: StatePartitionMetadata,
+  image: MetadataImage,
+): ShareGroupRecord {
   return {
     type: "ShareGroupStatePartitionMetadata",
     key: { groupId },
@@ -74,7 +78,7 @@ function toList(topics: PartitionsWithState): RecordedTopics {
   }));
 }
 
-export function mergeStateTopics(a: PartitionsWithState, b: PartitionsWithState): PartitionsWithState {
+export function mergePartitionSets(a: PartitionsWithState, b: PartitionsWithState): PartitionsWithState {
   const both = new Map(a);
   for (const [topicId, { name, partitions }] of b) {
     both.set(topicId, { name, partitions: new Set([...(a.get(topicId)?.partitions ?? []), ...partitions]) });
@@ -82,8 +86,8 @@ export function mergeStateTopics(a: PartitionsWithState, b: PartitionsWithState)
   return both;
 }
 
-export function subtractStateTopics(from: PartitionsWithState, others: PartitionsWithState): PartitionsWithState {
-  const left = new Map<string, StateTopic>();
+export function subtractPartitionSets(from: PartitionsWithState, others: PartitionsWithState): PartitionsWithState {
+  const left = new Map<string, TopicWithShareState>();
   for (const [topicId, { name, partitions }] of from) {
     const taken = others.get(topicId)?.partitions;
     const rest = taken === undefined ? partitions : new Set([...partitions].filter((each) => !taken.has(each)));
@@ -99,7 +103,7 @@ export function keysOf(groupId: string, topics: PartitionsWithState): ShareParti
 }
 
 /** Returns the partitions that the keys name. */
-export function selectStateTopics(from: PartitionsWithState, keys: readonly SharePartitionKey[]): PartitionsWithState {
+export function selectPartitions(from: PartitionsWithState, keys: readonly SharePartitionKey[]): PartitionsWithState {
   const chosen = new Map<string, { readonly name: string; readonly partitions: Set<number> }>();
   for (const { topicId, partition } of keys) {
     const topic = from.get(topicId);

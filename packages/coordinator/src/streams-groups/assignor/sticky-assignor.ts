@@ -9,7 +9,7 @@ import { javaHash } from "../../runtime/java-hash.ts";
 import { noTasks, type TaskSet, type Tasks } from "../tasks.ts";
 import { JavaHeap } from "./java-heap.ts";
 import { ProcessTasks, type TaskId, taskName } from "./process-tasks.ts";
-import { TaskQuotas } from "./task-quotas.ts";
+import { StickyTaskLimits } from "./sticky-task-limits.ts";
 
 export interface MemberToAssign {
   readonly id: string;
@@ -53,7 +53,7 @@ class StickyAssignment {
   /** Task → the member that had it in the previous target assignment. */
   readonly #formerActive = new Map<string, Slot>();
   readonly #formerStandby = new Map<string, Slot[]>();
-  readonly #shares: TaskQuotas;
+  readonly #shares: StickyTaskLimits;
 
   constructor(group: GroupToAssign) {
     this.#group = group;
@@ -73,7 +73,7 @@ class StickyAssignment {
     this.#processes = inHashOrder(processes.values(), ({ id }) => javaHash(id), "filled", members.length);
     const active = subtopologies.reduce((sum, { taskCount }) => sum + taskCount, 0);
     const stateful = subtopologies.reduce((sum, { taskCount, isStateful }) => sum + (isStateful ? taskCount : 0), 0);
-    this.#shares = new TaskQuotas(members.length, { active, all: active + stateful * standbyReplicas });
+    this.#shares = new StickyTaskLimits(members.length, { active, all: active + stateful * standbyReplicas });
   }
 
   assignActive(): void {

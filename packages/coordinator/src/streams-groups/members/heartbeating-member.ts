@@ -44,7 +44,7 @@ function epochError(member: StreamsMember, epoch: number, owned: Tasks | null): 
 }
 
 /** Returns the member updated with this heartbeat. Omitted fields do not change. */
-export function withHeartbeat(
+export function memberAfterHeartbeat(
   member: StreamsMember,
   request: StreamsGroupHeartbeatRequest,
   { clientId, clientHost }: RequestContext,

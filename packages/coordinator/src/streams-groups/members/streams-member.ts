@@ -4,8 +4,8 @@ import type {
   StreamsGroupMemberMetadataValueEndpoint as Endpoint,
   StreamsGroupMemberMetadataValue,
 } from "@samsa/protocol/messages/streams-group-member-metadata-value";
-import { type HeartbeatMember, isSameClient } from "../../groups/heartbeat-group.ts";
 import { memberEpoch } from "../../groups/members/member-epoch.ts";
+import { hasSameClientDetails, type ModernGroupMember } from "../../groups/modern-group.ts";
 import { isSameOwnedTasks, noOwnedTasks, type OwnedTasks } from "../tasks.ts";
 
 /** Member states, as numbered in records; the numbers differ from those of consumer groups. */
@@ -18,7 +18,7 @@ export const memberState = {
   unreleased: 3,
 } as const;
 
-export interface StreamsMember extends HeartbeatMember {
+export interface StreamsMember extends ModernGroupMember {
   /** The epoch of the topology that the member runs. */
   readonly topologyEpoch: number;
   /** Members of one process share its state directory, so the process cannot have a task twice. */
@@ -101,7 +101,7 @@ export function isReconciled({ state, epoch }: StreamsMember, targetEpoch: numbe
 /** Whether the members' metadata is equal. */
 export function isSameMetadata(a: StreamsMember, b: StreamsMember): boolean {
   return (
-    isSameClient(a, b) &&
+    hasSameClientDetails(a, b) &&
     a.topologyEpoch === b.topologyEpoch &&
     a.processId === b.processId &&
     a.userEndpoint?.host === b.userEndpoint?.host &&

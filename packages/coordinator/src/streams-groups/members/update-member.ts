@@ -6,9 +6,9 @@ import { errorCode } from "@samsa/protocol";
 import type { GroupState } from "../../group-coordinator/group-state.ts";
 import type { ApiError } from "../../groups/api-error.ts";
 import type { GroupChange } from "../../groups/group-change.ts";
-import { isTargetDue } from "../../groups/group-target.ts";
-import { beginInitialDelay, isDelayed } from "../initial-delay.ts";
-import { reconcileMember, type Target } from "../reconciliation.ts";
+import { isAssignmentDue } from "../../groups/group-target.ts";
+import { beginInitialDelay, isInitialRebalanceDelayed } from "../initial-delay.ts";
+import { reconcileMember, type TargetAssignment } from "../reconciliation.ts";
 import { type GroupStatus, statusCode } from "../statuses.ts";
 import type { StreamsGroup } from "../streams-group.ts";
 import { currentAssignmentRecord, epochRecord } from "../streams-group-records.ts";
@@ -50,20 +50,20 @@ export function updateEpoch(update: MemberUpdate, change: GroupChange): GroupEpo
 }
 
 /** Returns the member's target assignment, which is recomputed for a new group epoch. */
-export function targetFor(
+export function targetAssignmentFor(
   update: MemberUpdate,
   groupEpoch: GroupEpoch,
   statuses: GroupStatus[],
   change: GroupChange,
-): Target {
+): TargetAssignment {
   const { state, group, member, configured } = update;
-  const last: Target = { epoch: group.target.epoch, tasks: group.targets.get(member.id) ?? noTasks };
+  const last: TargetAssignment = { epoch: group.target.epoch, tasks: group.targets.get(member.id) ?? noTasks };
   if (isWaitingForOthers(state, group, change)) {
     statuses.push(delayed("Assignment delayed due to the configured initial rebalance delay."));
     return { ...last, tasks: noTasks };
   }
   if (last.epoch >= groupEpoch.epoch) return last;
-  if (!isTargetDue(state, group, state.settings().streamsGroup(group.id).assignmentIntervalMs)) {
+  if (!isAssignmentDue(state, group, state.settings().streamsGroup(group.id).assignmentIntervalMs)) {
     statuses.push(delayed("Assignment delayed due to the configured assignment interval."));
     return last;
   }
@@ -73,7 +73,7 @@ export function targetFor(
 }
 
 function isWaitingForOthers(state: GroupState, group: StreamsGroup, change: GroupChange): boolean {
-  if (isDelayed(state, group.id)) return true;
+  if (isInitialRebalanceDelayed(state, group.id)) return true;
   const { initialRebalanceDelayMs } = state.settings().streamsGroup(group.id);
   if (group.memberCount > 0 || initialRebalanceDelayMs === 0) return false;
   change.whenAppended(() => beginInitialDelay(state, group.id, initialRebalanceDelayMs));
@@ -87,7 +87,7 @@ function delayed(statusDetail: string): GroupStatus {
 /** Returns the member after its next step towards the target. */
 export function reconcile(
   { state, group, member }: MemberUpdate,
-  target: Target,
+  target: TargetAssignment,
   owned: Tasks | null,
   change: GroupChange,
 ): StreamsMember | ApiError {

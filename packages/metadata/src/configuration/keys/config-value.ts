@@ -8,7 +8,7 @@
 export type ConfigType = "BOOLEAN" | "STRING" | "INT" | "SHORT" | "LONG" | "DOUBLE" | "LIST" | "CLASS" | "PASSWORD";
 
 /** What parsing a value needs to know about its key. */
-export interface NamedType {
+export interface ConfigNameAndType {
   readonly name: string;
   readonly type: ConfigType;
 }
@@ -34,7 +34,7 @@ const wholeNumberRanges: Readonly<Record<"INT" | "LONG" | "SHORT", readonly [big
 const trimmable = /^[\0- ]+|[\0- ]+$/g;
 
 /** Parses `text` by the key's type alone; `constraintOf` checks whether the value is valid. */
-export function parseConfigText(key: NamedType, text: string): ParsedConfig {
+export function parseConfigText(key: ConfigNameAndType, text: string): ParsedConfig {
   const trimmed = text.replace(trimmable, "");
   switch (key.type) {
     case "BOOLEAN": {

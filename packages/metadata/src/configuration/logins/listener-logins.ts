@@ -8,10 +8,10 @@ import { ConfigurationError } from "../configuration-error.ts";
 import type { BrokerListeners, SecurityProtocol } from "../listeners.ts";
 import {
   jaasKey,
-  listenerText,
-  listenerValue,
   loginModule,
   loginModules,
+  parsedListenerSetting,
+  rawListenerSetting,
   type SaslMechanism,
 } from "./listener-settings.ts";
 import { type TokenCheck, tokenCheck } from "./token-check.ts";
@@ -62,7 +62,7 @@ export function listenerLogins(config: BrokerConfig, listener: string): Listener
     reauthMsMax: new Map(
       mechanisms.map((mechanism) => [
         mechanism,
-        Number(listenerValue(config, "connections.max.reauth.ms", { listener, mechanism })),
+        Number(parsedListenerSetting(config, "connections.max.reauth.ms", { listener, mechanism })),
       ]),
     ),
   };
@@ -109,7 +109,9 @@ function ownTokens(config: BrokerConfig, listener: string, options: ReadonlyMap<
   const handler = config.texts.get(
     `listener.name.${listener.toLowerCase()}.oauthbearer.sasl.login.callback.handler.class`,
   );
-  return tokenSource(handler, options, (key) => listenerText(config, key, { listener, mechanism: "OAUTHBEARER" }));
+  return tokenSource(handler, options, (key) =>
+    rawListenerSetting(config, key, { listener, mechanism: "OAUTHBEARER" }),
+  );
 }
 
 /** Throws `ConfigurationError` if the login settings of a listener are invalid. */
@@ -129,7 +131,7 @@ export function validateSaslConfig(
 }
 
 function enabledMechanisms(config: BrokerConfig, listener: string): readonly string[] {
-  const names = listenerValue(config, "sasl.enabled.mechanisms", { listener });
+  const names = parsedListenerSetting(config, "sasl.enabled.mechanisms", { listener });
   return typeof names === "object" && names !== null ? names : [];
 }
 

@@ -46,12 +46,12 @@ export interface ListenerMechanism {
 }
 
 /** The value as written, for the mechanism at this listener, else for the listener, else for all listeners. */
-export function listenerText(config: BrokerConfig, name: string, scope: ListenerMechanism): string | undefined {
+export function rawListenerSetting(config: BrokerConfig, name: string, scope: ListenerMechanism): string | undefined {
   return ownText(config, name, scope) ?? config.texts.get(name);
 }
 
-/** Like `listenerText`, but parsed by the key's type. Throws `ConfigurationError`. */
-export function listenerValue(config: BrokerConfig, name: string, scope: ListenerMechanism): ConfigValue {
+/** Like `rawListenerSetting`, but parsed by the key's type. Throws `ConfigurationError`. */
+export function parsedListenerSetting(config: BrokerConfig, name: string, scope: ListenerMechanism): ConfigValue {
   const text = ownText(config, name, scope);
   const key = configDefinition("broker").get(name);
   if (text === undefined || key === undefined) return config.value(name);

@@ -7,7 +7,7 @@
 import type { BrokerConfig } from "../broker-config.ts";
 import { ConfigurationError } from "../configuration-error.ts";
 import { allowedUrl, withStaticAllowedLocations } from "./allowed-locations.ts";
-import { listenerText, listenerValue, loginModule } from "./listener-settings.ts";
+import { loginModule, parsedListenerSetting, rawListenerSetting } from "./listener-settings.ts";
 
 const classes = "org.apache.kafka.common.security.oauthbearer";
 const signedHandler = `${classes}.OAuthBearerValidatorCallbackHandler`;
@@ -72,7 +72,7 @@ function signedTokenCheck(
   options: ReadonlyMap<string, string>,
 ): SignedTokenCheck {
   const at = { listener, mechanism: "OAUTHBEARER" } as const;
-  const value = (name: string) => listenerValue(config, `sasl.oauthbearer.${name}`, at);
+  const value = (name: string) => parsedListenerSetting(config, `sasl.oauthbearer.${name}`, at);
   const audiences = value("expected.audience");
   const validator = String(value("jwt.validator.class"));
   if (!validators.includes(validator))
@@ -83,7 +83,7 @@ function signedTokenCheck(
     kind: "signed",
     keys: {
       url: allowedUrl(
-        withStaticAllowedLocations((key) => listenerText(config, key, at), config.layers.fixed),
+        withStaticAllowedLocations((key) => rawListenerSetting(config, key, at), config.layers.fixed),
         "sasl.oauthbearer.jwks.endpoint.url",
       ),
       tls: new Map([...options].filter(([name]) => name.startsWith("ssl."))),

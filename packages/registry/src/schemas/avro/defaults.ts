@@ -5,7 +5,7 @@ import type { WorkBudget } from "../work-budget.ts";
 import type { AvroType, Field } from "./avro-type.ts";
 
 /** Throws InvalidSchema if the check exceeds its limits, because a value may match many branches of nested unions. */
-export function defaultFits(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
+export function isDefaultValid(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
   return effort.deeper(() => fits(type, value, effort));
 }
 
@@ -31,19 +31,20 @@ function fits(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
     case "enum":
       return typeof value === "string" && type.symbols.includes(value);
     case "array":
-      return Array.isArray(value) && value.every((item: JsonValue) => defaultFits(type.items, item, effort));
+      return Array.isArray(value) && value.every((item: JsonValue) => isDefaultValid(type.items, item, effort));
     case "map":
       return (
-        isJsonObject(value) && Object.values(value).every((item) => defaultFits(type.values, item as JsonValue, effort))
+        isJsonObject(value) &&
+        Object.values(value).every((item) => isDefaultValid(type.values, item as JsonValue, effort))
       );
     case "union":
-      return type.branches.some((branch) => defaultFits(branch, value, effort));
+      return type.branches.some((branch) => isDefaultValid(branch, value, effort));
     case "record":
       return (
         isJsonObject(value) &&
         type.fields.every((field) => {
           const given = fieldDefault(field, value);
-          return given !== undefined && defaultFits(field.type, given, effort);
+          return given !== undefined && isDefaultValid(field.type, given, effort);
         })
       );
   }

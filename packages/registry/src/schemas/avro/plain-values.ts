@@ -4,11 +4,11 @@ import type { JsonNumber, JsonObject, JsonValue } from "../json-text.ts";
 import { InvalidSchema } from "../schema.ts";
 import { WorkBudget } from "../work-budget.ts";
 import { type AvroType, type Field, fullName, isNamed, type UnionType } from "./avro-type.ts";
-import { defaultFits, fieldDefault } from "./defaults.ts";
+import { fieldDefault, isDefaultValid } from "./defaults.ts";
 
-export type PlainKind = "null" | "boolean" | "number" | "string" | "bytes" | "array" | "object";
+export type JavaScriptKind = "null" | "boolean" | "number" | "string" | "bytes" | "array" | "object";
 
-export const plainKinds: Readonly<Record<AvroType["kind"], PlainKind>> = {
+export const javaScriptKinds: Readonly<Record<AvroType["kind"], JavaScriptKind>> = {
   null: "null",
   boolean: "boolean",
   int: "number",
@@ -26,8 +26,8 @@ export const plainKinds: Readonly<Record<AvroType["kind"], PlainKind>> = {
 };
 
 /** Whether values name their branch, as `{ int: 1 }`. They do if two branches look alike in JavaScript. */
-export function isWrapped({ branches }: UnionType): boolean {
-  return new Set(branches.map(({ kind }) => plainKinds[kind])).size < branches.length;
+export function isUnionWrapped({ branches }: UnionType): boolean {
+  return new Set(branches.map(({ kind }) => javaScriptKinds[kind])).size < branches.length;
 }
 
 export function branchName(type: AvroType): string {
@@ -38,7 +38,7 @@ export function branchName(type: AvroType): string {
 export function defaultValue({ type, default: json }: Field): unknown {
   const effort = new WorkBudget();
   try {
-    return json !== undefined && defaultFits(type, json, effort) ? plainValue(type, json, effort) : undefined;
+    return json !== undefined && isDefaultValid(type, json, effort) ? plainValue(type, json, effort) : undefined;
   } catch (error) {
     if (error instanceof InvalidSchema) return undefined;
     throw error;
@@ -74,9 +74,9 @@ function plainValue(type: AvroType, json: JsonValue, effort: WorkBudget): unknow
         ]),
       );
     case "union": {
-      const branch = type.branches.find((each) => defaultFits(each, json, effort)) as AvroType;
+      const branch = type.branches.find((each) => isDefaultValid(each, json, effort)) as AvroType;
       const value = plainValue(branch, json, effort);
-      return value !== null && isWrapped(type) ? { [branchName(branch)]: value } : value;
+      return value !== null && isUnionWrapped(type) ? { [branchName(branch)]: value } : value;
     }
     default:
       return json;

@@ -14,7 +14,7 @@ import {
   type NamedType,
   type RecordType,
 } from "./avro-type.ts";
-import { defaultFits } from "./defaults.ts";
+import { isDefaultValid } from "./defaults.ts";
 
 const knownToTypes = new Set("type name namespace doc aliases fields items values symbols size".split(" "));
 const knownToFields = new Set("name type doc default order aliases".split(" "));
@@ -129,7 +129,7 @@ class Reader {
     if (schema.type === undefined) throw schemaError(path, `the field ${quoted(name)} needs a type`);
     const type = this.read(schema.type, namespace, `${path}/type`);
     const { default: value, order } = schema;
-    if (this.#options.isStrict && value !== undefined && !defaultFits(type, value, this.#effort))
+    if (this.#options.isStrict && value !== undefined && !isDefaultValid(type, value, this.#effort))
       throw schemaError(
         `${path}/default`,
         `${JSON.stringify(value)} is not a value of the type of the field ${quoted(name)}`,

@@ -14,7 +14,7 @@ import { compareValues } from "./compare-values.ts";
 import { isSchema, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
 import type { ComparisonContext, CompatibilityRule } from "./json-rule.ts";
 import type { ParsedJsonSchema } from "./json-schema.ts";
-import { NamePatterns } from "./name-patterns.ts";
+import { PropertyPatternMatcher } from "./property-pattern-matcher.ts";
 
 const rules: readonly CompatibilityRule[] = [
   compareValues,
@@ -30,7 +30,7 @@ export function jsonIncompatibilities(
   writerSchema: ParsedJsonSchema,
 ): readonly Incompatibility[] {
   const comparison = new Comparison<JsonSchema>();
-  const patterns = new NamePatterns();
+  const patterns = new PropertyPatternMatcher();
   const comparing: ComparisonContext = {
     compare,
     matches(pattern, name) {

@@ -11,12 +11,12 @@ export function isMapEntry(type: protobuf.ReflectionObject | null): type is prot
 }
 
 /** Replaces `repeated TagsEntry tags` by `map<K, V> tags`. */
-export function withMaps(statements: readonly Statement[]): readonly Statement[] {
+export function withMapFields(statements: readonly Statement[]): readonly Statement[] {
   const entries = new Map(statements.filter(declaresEntry).map(({ tokens, body = [] }) => [tokens.at(-1), body]));
   return statements.map(({ tokens, body }) => {
     const entry = tokens[0] === "repeated" ? entries.get(tokens[1]) : undefined;
     const [key, value] = ["key", "value"].map((name) => entry && typeOfField(entry, name));
-    if (key === undefined || value === undefined) return { tokens, body: body && withMaps(body) };
+    if (key === undefined || value === undefined) return { tokens, body: body && withMapFields(body) };
     return { tokens: ["map", "<", key, ",", value, ">", ...tokens.slice(2)], body };
   });
 }

@@ -4,7 +4,7 @@ import { checkSize, stripBom } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
 import { serializedDescriptor, textOfDescriptor } from "./descriptors.ts";
 import { addKnownImport } from "./known-imports.ts";
-import { withMaps } from "./map-entries.ts";
+import { withMapFields } from "./map-entries.ts";
 import { checkMessageSizes } from "./message-sizes.ts";
 import { normalizeProto } from "./normalize-proto.ts";
 import { keywordOf, printStatements, readStatements, type Statement } from "./proto-statements.ts";
@@ -31,7 +31,7 @@ export function parseProtobuf(
   const file = readFiles(text, references);
   const statements = readStatements(text);
   const hasEntries = [text, ...references.values()].some((each) => each.includes("map_entry"));
-  const mapsIn = (each: string) => printStatements(withMaps(readStatements(each)));
+  const mapsIn = (each: string) => printStatements(withMapFields(readStatements(each)));
   const { root } = hasEntries
     ? readFiles(mapsIn(text), new Map(Array.from(references, ([name, each]) => [name, mapsIn(each)])))
     : file;

@@ -1,6 +1,13 @@
 /** Writes Avro schemas, with the annotations that Confluent's AvroConverter writes and reads. */
-import { type AnnotatedField, type AnnotatedStruct, type AnnotatedType, entryOf } from "../annotated-type.ts";
-import { DeclaredNames, fieldName, plainFullName, splitName, type TextOptions, unsupportedTypeError } from "./names.ts";
+import { type AnnotatedField, type AnnotatedStruct, type AnnotatedType, mapEntryFieldsOf } from "../annotated-type.ts";
+import {
+  DeclaredNames,
+  fieldName,
+  sanitizeFullName,
+  splitName,
+  type TextOptions,
+  unsupportedTypeError,
+} from "./names.ts";
 
 const defaultNames = {
   connect: "io.confluent.connect.avro.ConnectDefault",
@@ -21,7 +28,7 @@ const units = { 3: "millis", 6: "micros", 9: "nanos" };
 const mapEntry = { "connect.internal.type": "MapEntry" };
 
 export function avroText(type: AnnotatedType, options: TextOptions): string {
-  const path = plainFullName(options.fullName ?? defaultNames[options.dialect]);
+  const path = sanitizeFullName(options.fullName ?? defaultNames[options.dialect]);
   return JSON.stringify(new AvroWriter(options).nullable(type, path, options.isNullable !== true));
 }
 
@@ -46,7 +53,12 @@ class AvroWriter {
     if (type.kind === "list")
       return { type: "array", items: this.nullable(type.items, path, type.areItemsRequired), ...annotations };
     if (type.kind === "map" && type.encoding === "entries")
-      return { type: "array", items: this.#record(entryOf(type), path, mapEntry), ...mapEntry, ...annotations };
+      return {
+        type: "array",
+        items: this.#record(mapEntryFieldsOf(type), path, mapEntry),
+        ...mapEntry,
+        ...annotations,
+      };
     if (type.kind === "map")
       return { type: "map", values: this.nullable(type.values, path, type.areValuesRequired), ...annotations };
     const [primitive, logical] = this.#primitive(type);
@@ -80,7 +92,7 @@ class AvroWriter {
   }
 
   #record({ fields, connect }: AnnotatedStruct, path: string, annotations: object): unknown {
-    const preferred = connect?.name === undefined ? path : plainFullName(connect.name);
+    const preferred = connect?.name === undefined ? path : sanitizeFullName(connect.name);
     const { name: fullName, isNew } = this.#names.declare(preferred, fields);
     if (!isNew) return fullName;
     const { name, namespace } = splitName(fullName);

@@ -13,17 +13,17 @@ export interface TextOptions {
 }
 
 /** Avro and Protobuf allow letters, digits and _ in names. */
-export function plainName(name: string): string {
+export function sanitizeName(name: string): string {
   return name.replaceAll(/[^A-Za-z0-9_]/g, "_").replace(/^(?=\d|$)/, "_");
 }
 
-export function plainFullName(name: string): string {
-  return name.split(".").map(plainName).join(".");
+export function sanitizeFullName(name: string): string {
+  return name.split(".").map(sanitizeName).join(".");
 }
 
 /** Connect replaces invalid characters, and ksqlDB refuses them. */
 export function fieldName(name: string, format: "AVRO" | "PROTOBUF", { dialect }: TextOptions): string {
-  if (dialect === "connect" || plainName(name) === name) return plainName(name);
+  if (dialect === "connect" || sanitizeName(name) === name) return sanitizeName(name);
   throw new Error(`The column name ${name} is invalid in ${format}: only letters, digits and _ are allowed.`);
 }
 

@@ -1,6 +1,6 @@
 /** Writes Protobuf files, with the messages and options that Confluent's ProtobufConverter writes and reads. */
-import { type AnnotatedField, type AnnotatedStruct, type AnnotatedType, entryOf } from "../annotated-type.ts";
-import { DeclaredNames, fieldName, plainFullName, plainName, splitName, type TextOptions } from "./names.ts";
+import { type AnnotatedField, type AnnotatedStruct, type AnnotatedType, mapEntryFieldsOf } from "../annotated-type.ts";
+import { DeclaredNames, fieldName, sanitizeFullName, sanitizeName, splitName, type TextOptions } from "./names.ts";
 
 /** The scalar type, and its wrapper. */
 const scalars: Readonly<Record<string, readonly [string, string]>> = {
@@ -36,7 +36,7 @@ export function protobufText(type: AnnotatedType, options: TextOptions): string 
   const root = type.base ?? type;
   if (root.kind !== "struct") throw new Error(`Protobuf requires a struct at the top level, not ${root.kind}.`);
   const fullName = options.fullName ?? root.connect?.name;
-  const { namespace, name } = fullName === undefined ? {} : splitName(plainFullName(fullName));
+  const { namespace, name } = fullName === undefined ? {} : splitName(sanitizeFullName(fullName));
   const file = new ProtobufFile(options);
   const messages: string[] = [];
   file.message(root, name ?? file.generatedName(), messages);
@@ -90,7 +90,7 @@ class ProtobufFile {
     const single = (inner: AnnotatedType) => this.#singleType(inner.base ?? inner, name, scope);
     if (type.kind === "list") return `repeated ${single(type.items)}`;
     if (type.kind === "map" && type.encoding === "entries")
-      return `repeated ${this.message(entryOf(type), `${this.#nameFor(name)}Entry`, scope)}`;
+      return `repeated ${this.message(mapEntryFieldsOf(type), `${this.#nameFor(name)}Entry`, scope)}`;
     if (type.kind === "map") return `map<${single(type.keys)}, ${single(type.values)}>`;
     const isScalar = type.kind !== "struct" && importedMessageOf(type) === undefined;
     return `${isScalar && isRequired !== true ? "optional " : ""}${single(type)}`;
@@ -99,7 +99,7 @@ class ProtobufFile {
   #singleType(type: AnnotatedType, field: string, scope: string[]): string {
     if (type.kind === "struct") {
       const own = this.#options.dialect === "connect" ? type.connect?.name : undefined;
-      return this.message(type, own === undefined ? this.#nameFor(field) : plainName(splitName(own).name), scope);
+      return this.message(type, own === undefined ? this.#nameFor(field) : sanitizeName(splitName(own).name), scope);
     }
     const [message, file] = importedMessageOf(type) ?? [];
     if (file !== undefined) this.imports.add(file);
@@ -109,7 +109,7 @@ class ProtobufFile {
   }
 
   #nameFor(field: string): string {
-    return this.#options.dialect === "connect" ? plainName(`${field}_Message`) : this.generatedName();
+    return this.#options.dialect === "connect" ? sanitizeName(`${field}_Message`) : this.generatedName();
   }
 
   #meta(parameters: Parameters): string {

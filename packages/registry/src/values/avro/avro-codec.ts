@@ -3,15 +3,15 @@ import { parseAvro } from "../../schemas/avro/index.ts";
 import { incompatibilities } from "../../schemas/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
 import { type Decoder, describeValue, type Encoder, isBytes } from "../codec.ts";
-import { libraryType } from "./library-types.ts";
+import { avscType } from "./library-types.ts";
 import { valueResolver } from "./resolved-values.ts";
-import { valuePreparer } from "./written-values.ts";
+import { avscValueConverter } from "./written-values.ts";
 
 export function avroEncoder(source: SchemaSource): Encoder {
   const { type } = parseAvro(source, { isStored: true });
   if (type.kind === "bytes") return rawBytes;
-  const library = libraryType(type);
-  const prepare = valuePreparer(type);
+  const library = avscType(type);
+  const prepare = avscValueConverter(type);
   return {
     encode(value, prefix, slab) {
       const prepared = prepare(value);
@@ -34,8 +34,7 @@ export function avroDecoder(writer: SchemaSource, reader: SchemaSource | undefin
   const [problem] = isSame ? [] : incompatibilities(read, written);
   if (problem !== undefined) throw new Error(`the record cannot be read with this schema: ${problem.message}`);
   if (written.type.kind === "bytes" && read.type.kind === "bytes") return rawBytes;
-  const library =
-    written.type.kind === "bytes" ? { read: rawBytes.decode, isRenamed: false } : libraryType(written.type);
+  const library = written.type.kind === "bytes" ? { read: rawBytes.decode, isRenamed: false } : avscType(written.type);
   if (isSame && !library.isRenamed) return { decode: library.read };
   const resolve = valueResolver(isSame ? written.type : read.type, written.type);
   return { decode: (bytes, start) => resolve(library.read(bytes, start)) };

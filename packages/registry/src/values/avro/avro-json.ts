@@ -4,9 +4,9 @@
  */
 import { isPlainObject, type PlainObject } from "@samsa/values";
 import { type AvroType, isNamed, type RecordType, type UnionType } from "../../schemas/avro/avro-type.ts";
-import { branchName, isWrapped, plainKinds } from "../../schemas/avro/plain-values.ts";
+import { branchName, isUnionWrapped, javaScriptKinds } from "../../schemas/avro/plain-values.ts";
 import { bytesOfJson, floatOfJson, mapProperties } from "../json-forms.ts";
-import { plainKindOf } from "./written-values.ts";
+import { javaScriptKindOf } from "./written-values.ts";
 
 /** Throws for unknown fields and invalid base64. The encoder refuses all other mismatches. */
 export function avroOfJson(type: AvroType, json: unknown, path = ""): unknown {
@@ -48,7 +48,8 @@ function ofUnion(union: UnionType, json: unknown, path: string): unknown {
     second === undefined
       ? union.branches.find((each) => branchName(each) === name || (isNamed(each) && each.name === name))
       : undefined;
-  if (isWrapped(union)) return named === undefined ? json : { [branchName(named)]: avroOfJson(named, inner, path) };
+  if (isUnionWrapped(union))
+    return named === undefined ? json : { [branchName(named)]: avroOfJson(named, inner, path) };
   const bare = bareBranchOf(union, json);
   if (named !== undefined && !isBareValue(bare, name, inner)) return avroOfJson(named, inner, path);
   return bare === undefined ? json : avroOfJson(bare, json, path);
@@ -56,8 +57,8 @@ function ofUnion(union: UnionType, json: unknown, path: string): unknown {
 
 /** Text is also base64, or a float such as "NaN". */
 function bareBranchOf({ branches }: UnionType, json: unknown): AvroType | undefined {
-  const kinds = typeof json === "string" ? ["string", "bytes", "number"] : [plainKindOf(json)];
-  return kinds.flatMap((kind) => branches.filter((each) => plainKinds[each.kind] === kind))[0];
+  const kinds = typeof json === "string" ? ["string", "bytes", "number"] : [javaScriptKindOf(json)];
+  return kinds.flatMap((kind) => branches.filter((each) => javaScriptKinds[each.kind] === kind))[0];
 }
 
 /** Whether `{ name: inner }` is itself a value of the branch. That reading has precedence. */

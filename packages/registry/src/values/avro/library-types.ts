@@ -5,10 +5,10 @@
 import { isUtf8, setField } from "@samsa/values";
 import avsc from "avsc";
 import { type AvroType, fullName, isNamed, type NamedType } from "../../schemas/avro/avro-type.ts";
-import { branchName, isWrapped } from "../../schemas/avro/plain-values.ts";
+import { branchName, isUnionWrapped } from "../../schemas/avro/plain-values.ts";
 
-export interface LibraryType {
-  /** Whether `libraryName` has replaced a name of the schema. */
+export interface AvscType {
+  /** Whether `avscName` has replaced a name of the schema. */
   readonly isRenamed: boolean;
   /** Returns the end of the data, or minus the number of missing bytes. */
   write(value: unknown, bytes: Buffer, start: number): number;
@@ -17,23 +17,23 @@ export interface LibraryType {
 }
 
 /** The library refuses invalid names, which older registries stored, and those of `Object.prototype`. */
-export function libraryName(name: string): string {
+export function avscName(name: string): string {
   const isUsable = /^[A-Za-z_]\w*(\.[A-Za-z_]\w*)*$/.test(name) && !(name in Object.prototype);
   return isUsable ? name : `_${Buffer.from(name).toString("hex")}`;
 }
 
-export function libraryBranchName(type: AvroType): string {
-  return libraryName(branchName(type));
+export function avscBranchName(type: AvroType): string {
+  return avscName(branchName(type));
 }
 
-export function libraryType(root: AvroType): LibraryType {
+export function avscType(root: AvroType): AvscType {
   const defined = new Set<NamedType>();
   const wrapped = new Set<unknown>();
   let isRenamed = false;
 
   function nameOf(name: string): string {
-    isRenamed ||= libraryName(name) !== name;
-    return libraryName(name);
+    isRenamed ||= avscName(name) !== name;
+    return avscName(name);
   }
 
   function schemaOf(type: AvroType): unknown {
@@ -41,7 +41,7 @@ export function libraryType(root: AvroType): LibraryType {
     if (type.kind === "map") return { type: "map", values: schemaOf(type.values) };
     if (type.kind === "union") {
       const branches = type.branches.length === 0 ? ["null"] : type.branches.map(schemaOf);
-      if (isWrapped(type)) wrapped.add(branches);
+      if (isUnionWrapped(type)) wrapped.add(branches);
       return branches;
     }
     if (type.kind === "string") return checkedString;

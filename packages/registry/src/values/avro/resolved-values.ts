@@ -2,9 +2,9 @@
 import { setField } from "@samsa/values";
 import { avroIncompatibilities } from "../../schemas/avro/avro-compatibility.ts";
 import type { AvroType, EnumType, Field, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
-import { branchName, defaultValue, isWrapped, plainKinds } from "../../schemas/avro/plain-values.ts";
-import { libraryBranchName, libraryName } from "./library-types.ts";
-import { plainKindOf } from "./written-values.ts";
+import { branchName, defaultValue, isUnionWrapped, javaScriptKinds } from "../../schemas/avro/plain-values.ts";
+import { avscBranchName, avscName } from "./library-types.ts";
+import { javaScriptKindOf } from "./written-values.ts";
 
 type Resolve = (value: unknown) => unknown;
 type Properties = Readonly<Record<string, unknown>>;
@@ -48,16 +48,16 @@ function unitOf({ properties: { logicalType, scale } }: Exclude<AvroType, UnionT
 }
 
 function fromUnion(reader: AvroType, writer: UnionType): Resolve {
-  const isNamed = isWrapped(writer);
+  const isNamed = isUnionWrapped(writer);
   const branches = new Map(
     writer.branches.map((each) => [
-      isNamed ? libraryBranchName(each) : plainKinds[each.kind],
+      isNamed ? avscBranchName(each) : javaScriptKinds[each.kind],
       valueResolver(reader, each),
     ]),
   );
   return (value) => {
     const [name = "", inner] =
-      isNamed && value !== null ? (Object.entries(value as Properties)[0] ?? []) : [plainKindOf(value), value];
+      isNamed && value !== null ? (Object.entries(value as Properties)[0] ?? []) : [javaScriptKindOf(value), value];
     const resolve = branches.get(name);
     if (resolve === undefined) throw new Error("a union has no branches");
     return resolve(inner);
@@ -72,13 +72,13 @@ function toUnion(reader: UnionType, writer: AvroType): Resolve {
     .find((each) => each === writer || avroIncompatibilities(each, writer).length === 0) as AvroType;
   const resolve = valueResolver(branch, writer);
   const name = branchName(branch);
-  return isWrapped(reader) && branch.kind !== "null" ? (value) => ({ [name]: resolve(value) }) : resolve;
+  return isUnionWrapped(reader) && branch.kind !== "null" ? (value) => ({ [name]: resolve(value) }) : resolve;
 }
 
 function ofEnum(reader: EnumType, writer: EnumType): Resolve {
   const known = new Set(reader.symbols);
   const symbols = new Map<unknown, string | undefined>(
-    writer.symbols.map((symbol) => [libraryName(symbol), known.has(symbol) ? symbol : reader.default]),
+    writer.symbols.map((symbol) => [avscName(symbol), known.has(symbol) ? symbol : reader.default]),
   );
   return (value) => symbols.get(value);
 }
@@ -88,7 +88,7 @@ function ofRecord(reader: RecordType, writer: RecordType): Resolve {
   const fields = reader.fields.map((field) => {
     const source = [field.name, ...field.aliases].map((name) => written.get(name)).find((each) => each !== undefined);
     if (source === undefined) return { name: field.name, read: defaultReader(field) };
-    const [property, resolve] = [libraryName(source.name), valueResolver(field.type, source.type)];
+    const [property, resolve] = [avscName(source.name), valueResolver(field.type, source.type)];
     return { name: field.name, read: (value: Properties) => resolve(value[property]) };
   });
   return (value) => {

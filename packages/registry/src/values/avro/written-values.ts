@@ -1,14 +1,20 @@
 /** Checks a value against its schema, and returns it as the library writes it: with defaults, and Maps as objects. */
 import { setField } from "@samsa/values";
 import type { AvroType, Field, Primitive, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
-import { branchName, defaultValue, isWrapped, type PlainKind, plainKinds } from "../../schemas/avro/plain-values.ts";
+import {
+  branchName,
+  defaultValue,
+  isUnionWrapped,
+  type JavaScriptKind,
+  javaScriptKinds,
+} from "../../schemas/avro/plain-values.ts";
 import { describeValue, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
-import { libraryBranchName, libraryName } from "./library-types.ts";
+import { avscBranchName, avscName } from "./library-types.ts";
 
 type Prepare = (value: unknown) => unknown;
 
 /** The function throws if the value does not match the type. The message contains the position. */
-export function valuePreparer(type: AvroType): Prepare {
+export function avscValueConverter(type: AvroType): Prepare {
   const prepare = preparerOf(type, new Map());
   return (value) => {
     try {
@@ -77,7 +83,7 @@ function preparerOf(type: AvroType, records: Records): Prepare {
         return Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.length);
       };
     case "enum": {
-      const symbols = new Map<unknown, string>(type.symbols.map((symbol) => [symbol, libraryName(symbol)]));
+      const symbols = new Map<unknown, string>(type.symbols.map((symbol) => [symbol, avscName(symbol)]));
       return (value) => symbols.get(value) ?? refuse(type, value);
     }
     case "array": {
@@ -106,7 +112,7 @@ function preparerOf(type: AvroType, records: Records): Prepare {
       };
     }
     case "union":
-      return isWrapped(type) ? ofWrappedUnion(type, records) : ofBareUnion(type, records);
+      return isUnionWrapped(type) ? ofWrappedUnion(type, records) : ofBareUnion(type, records);
     case "record":
       return records.get(type) ?? ofRecord(type, records);
     default:
@@ -116,7 +122,7 @@ function preparerOf(type: AvroType, records: Records): Prepare {
 
 /** Most values need no change, and are not copied. */
 function ofRecord(type: RecordType, records: Records): Prepare {
-  const isRenamed = type.fields.some(({ name }) => libraryName(name) !== name);
+  const isRenamed = type.fields.some(({ name }) => avscName(name) !== name);
   const prepare: Prepare = (value) => {
     if (!isRecord(value)) refuse(type, value);
     let copy: Record<string, unknown> | undefined = isRenamed ? {} : undefined;
@@ -132,7 +138,7 @@ function ofRecord(type: RecordType, records: Records): Prepare {
   records.set(type, prepare);
   const fields = type.fields.map((field) => ({
     name: field.name,
-    libraryName: libraryName(field.name),
+    libraryName: avscName(field.name),
     read: propertyOf(field.name),
     prepare: preparerOf(field.type, records),
     default: cachedDefault(field),
@@ -156,22 +162,22 @@ function cachedDefault(field: Field): () => unknown {
 }
 
 function ofBareUnion(type: UnionType, records: Records): Prepare {
-  const branches = new Map(type.branches.map((branch) => [plainKinds[branch.kind], preparerOf(branch, records)]));
+  const branches = new Map(type.branches.map((branch) => [javaScriptKinds[branch.kind], preparerOf(branch, records)]));
   return (value) => {
-    const prepare = branches.get(plainKindOf(value));
+    const prepare = branches.get(javaScriptKindOf(value));
     return prepare === undefined ? refuse(type, value) : prepare(value);
   };
 }
 
-export function plainKindOf(value: unknown): PlainKind {
+export function javaScriptKindOf(value: unknown): JavaScriptKind {
   if (value === null) return "null";
   if (typeof value === "object") return Array.isArray(value) ? "array" : isBytes(value) ? "bytes" : "object";
-  return typeof value === "bigint" ? "number" : (typeof value as PlainKind);
+  return typeof value === "bigint" ? "number" : (typeof value as JavaScriptKind);
 }
 
 function ofWrappedUnion(type: UnionType, records: Records): Prepare {
   const branches = new Map(
-    type.branches.map((each) => [branchName(each), [libraryBranchName(each), preparerOf(each, records)] as const]),
+    type.branches.map((each) => [branchName(each), [avscBranchName(each), preparerOf(each, records)] as const]),
   );
   return (value) => {
     if (value === null && branches.has("null")) return null;

@@ -6,7 +6,7 @@ export function typeOf(worker: Worker, className: string | undefined): "source" 
   return worker.plugins.connector(className ?? "")?.type ?? "unknown";
 }
 
-export function infoOf(worker: Worker, name: string) {
+export function connectorInfoOf(worker: Worker, name: string) {
   const { config, tasks } = worker.connector(name);
   return {
     name,
@@ -44,7 +44,7 @@ type Counts = ReturnType<Worker["counts"]>;
 type CountsByConnector = Readonly<Record<string, { readonly counts: Counts }>>;
 
 /** What the tasks of all workers have done, by connector. */
-export async function countsOfAll({ worker, look }: ConnectCall): Promise<(name: string) => Counts> {
+export async function taskCountsOfAllWorkers({ worker, look }: ConnectCall): Promise<(name: string) => Counts> {
   const others = await look<CountsByConnector>("/connectors?expand=counts");
   return (name) => [...worker.counts(name), ...others.flatMap((other) => other[name]?.counts ?? [])];
 }

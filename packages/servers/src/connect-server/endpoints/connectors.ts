@@ -1,7 +1,7 @@
 /** `/connectors`: what there is, and its configurations. */
 import { ConnectError, type TargetState, toStringMap } from "@samsa/connect";
 import { noContent, ok, type RegisterRoutes } from "../call.ts";
-import { countsOfAll, infoOf, progressOf, statusOf } from "./connector-responses.ts";
+import { connectorInfoOf, progressOf, statusOf, taskCountsOfAllWorkers } from "./connector-responses.ts";
 
 const initialStates: Readonly<Record<string, TargetState>> = {
   RUNNING: "STARTED",
@@ -15,11 +15,11 @@ export const serveConnectors: RegisterRoutes = (route) => {
     const { worker } = call;
     const expanded = new Set(call.query("expand"));
     if (expanded.size === 0) return ok(worker.names);
-    const countsOf = expanded.has("progress") ? await countsOfAll(call) : undefined;
+    const countsOf = expanded.has("progress") ? await taskCountsOfAllWorkers(call) : undefined;
     const entries = worker.names.map(async (name) => [
       name,
       {
-        ...(expanded.has("info") ? { info: infoOf(worker, name) } : {}),
+        ...(expanded.has("info") ? { info: connectorInfoOf(worker, name) } : {}),
         ...(expanded.has("status") ? { status: statusOf(worker, name) } : {}),
         ...(countsOf === undefined ? {} : { progress: await progressOf(worker, name, countsOf(name)) }),
         // For other workers, which add up those of all.
@@ -43,9 +43,13 @@ export const serveConnectors: RegisterRoutes = (route) => {
     const config = toStringMap(body.config);
     const name = typeof body.name === "string" ? body.name.trim() : (config.name ?? "");
     await worker.configure(name, config, { mustBeNew: true, initialState });
-    return { status: 201, body: { ...infoOf(worker, name), tasks: [] }, location: `/connectors/${encoded(name)}` };
+    return {
+      status: 201,
+      body: { ...connectorInfoOf(worker, name), tasks: [] },
+      location: `/connectors/${encoded(name)}`,
+    };
   });
-  route("GET", "/connectors/:name", async ({ worker, name }) => ok(infoOf(worker, name)));
+  route("GET", "/connectors/:name", async ({ worker, name }) => ok(connectorInfoOf(worker, name)));
   route("DELETE", "/connectors/:name", async ({ worker, name }) => {
     await worker.delete(name);
     return noContent;
@@ -53,7 +57,7 @@ export const serveConnectors: RegisterRoutes = (route) => {
   route("GET", "/connectors/:name/config", async ({ worker, name }) => ok(worker.connector(name).config));
   route("PUT", "/connectors/:name/config", async ({ worker, name, body }) => {
     const isNew = await worker.configure(name, toStringMap(body));
-    const info = infoOf(worker, name);
+    const info = connectorInfoOf(worker, name);
     if (!isNew) return ok(info);
     return { status: 201, body: { ...info, tasks: [] }, location: `/connectors/${encoded(name)}` };
   });
@@ -62,7 +66,7 @@ export const serveConnectors: RegisterRoutes = (route) => {
     const removed = new Set(Object.keys(body).filter((key) => body[key] === null));
     const kept = Object.entries({ ...config, ...toStringMap(body) }).filter(([key]) => !removed.has(key));
     await worker.configure(name, Object.fromEntries(kept));
-    return ok(infoOf(worker, name));
+    return ok(connectorInfoOf(worker, name));
   });
 };
 

@@ -1,7 +1,7 @@
 /** What connectors and tasks do, and how to pause, stop and restart them. */
 import { ConnectError, type TargetState } from "@samsa/connect";
 import { accepted, type ConnectCall, noContent, ok, type RegisterRoutes } from "../call.ts";
-import { infoOf, statusOf } from "./connector-responses.ts";
+import { connectorInfoOf, statusOf } from "./connector-responses.ts";
 
 export const serveStates: RegisterRoutes = (route) => {
   route("GET", "/connectors/:name/status", async ({ worker, name }) => ok(statusOf(worker, name)));
@@ -39,7 +39,7 @@ export const serveStates: RegisterRoutes = (route) => {
   });
   route("POST", "/connectors/:name/tasks/:task/restart", async (call) => {
     const { worker, name } = call;
-    const found = infoOf(worker, name).tasks.find(({ task }) => String(task) === call.param("task"));
+    const found = connectorInfoOf(worker, name).tasks.find(({ task }) => String(task) === call.param("task"));
     if (found === undefined) throw new ConnectError(404, `Unknown task: ${taskName(call)}`);
     await worker.restartTask(name, found.task);
     return noContent;

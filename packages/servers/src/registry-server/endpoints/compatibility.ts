@@ -1,14 +1,20 @@
 /** `/compatibility`: whether a schema could be registered, and why not. Nothing changes. */
-import { type CompatibilityLevel, configFor, problemsOf, problemText, readContent } from "@samsa/registry/server";
-import { type RegistryCall, versionIn } from "../call.ts";
+import {
+  type CompatibilityLevel,
+  configFor,
+  findIncompatibilities,
+  incompatibilityText,
+  toStoredContent,
+} from "@samsa/registry/server";
+import { parseVersion, type RegistryCall } from "../call.ts";
 import type { RegisterRoutes } from "../routes.ts";
-import { permittedSchema } from "../schema-request.ts";
-import { foundVersion } from "./versions.ts";
+import { authorizeSchemaRequest } from "../schema-request.ts";
+import { requireVersion } from "./versions.ts";
 
 export const serveCompatibility: RegisterRoutes = (route) => {
   route("POST", "/compatibility/subjects/:subject/versions", async (call) => judge(call, undefined));
   route("POST", "/compatibility/subjects/:subject/versions/:version", async (call) => {
-    const version = versionIn(call.param("version"));
+    const version = parseVersion(call.param("version"));
     return judge(call, { version });
   });
 };
@@ -16,17 +22,20 @@ export const serveCompatibility: RegisterRoutes = (route) => {
 /** Without `only`, the subject's level determines the versions to compare. */
 async function judge(call: RegistryCall, only: { readonly version: number | undefined } | undefined) {
   const { subject, parts } = call;
-  const request = await permittedSchema(call, "DESCRIBE");
+  const request = await authorizeSchemaRequest(call, "DESCRIBE");
   const config = configFor(parts.state, subject);
   const valid = parts.state.versionsOf(subject).filter(({ isDeleted }) => !isDeleted);
   // The first version of a subject can be any schema.
   const isFirst = valid.length === 0 && only?.version === undefined;
   const versions =
-    only === undefined || isFirst ? valid : [foundVersion(parts, subject, only.version, { isDeletedFound: false })];
+    only === undefined || isFirst ? valid : [requireVersion(parts, subject, only.version, { isDeletedFound: false })];
   const level = only === undefined ? config.level : (config.level.replace("_TRANSITIVE", "") as CompatibilityLevel);
   const normalize = call.flag("normalize") || config.normalize;
-  const { parsed } = readContent(parts, subject, request, { normalize });
-  const problems = problemsOf(parsed, versions, level, parts.known);
-  const messages = [...problems.map(problemText), ...(problems.length === 0 ? [] : [`compatibility level: ${level}`])];
+  const { parsed } = toStoredContent(parts, subject, request, { normalize });
+  const problems = findIncompatibilities(parsed, versions, level, parts.known);
+  const messages = [
+    ...problems.map(incompatibilityText),
+    ...(problems.length === 0 ? [] : [`compatibility level: ${level}`]),
+  ];
   return { is_compatible: problems.length === 0, ...(call.flag("verbose") ? { messages } : {}) };
 }

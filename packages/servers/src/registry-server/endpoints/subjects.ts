@@ -1,7 +1,7 @@
 /** `/subjects`: lists subjects, finds a schema under a subject, and deletes subjects. */
 import { deleteSubject, lookUpSchema, RegistryError } from "@samsa/registry/server";
 import type { RegisterRoutes } from "../routes.ts";
-import { permittedSchema } from "../schema-request.ts";
+import { authorizeSchemaRequest } from "../schema-request.ts";
 import { versionResponse } from "../schema-response.ts";
 
 /** All contexts. */
@@ -22,7 +22,7 @@ export const serveSubjects: RegisterRoutes = (route) => {
   });
   route("POST", "/subjects/:subject", async (call) => {
     const { subject } = call;
-    const request = await permittedSchema(call, "DESCRIBE");
+    const request = await authorizeSchemaRequest(call, "DESCRIBE");
     const options = { normalize: call.flag("normalize"), isDeletedFound: call.flag("deleted") };
     return versionResponse(lookUpSchema(call.parts, subject, request, options));
   });

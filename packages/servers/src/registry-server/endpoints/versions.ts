@@ -2,16 +2,16 @@
 import {
   deleteVersion,
   modeFor,
+  type RegistryContext,
   RegistryError,
-  type RegistryParts,
   referrersOf,
   registerSchema,
   type SchemaVersion,
 } from "@samsa/registry/server";
 import type { RegistryCall } from "../call.ts";
-import { versionIn } from "../call.ts";
+import { parseVersion } from "../call.ts";
 import { PlainText, type RegisterRoutes } from "../routes.ts";
-import { permittedSchema } from "../schema-request.ts";
+import { authorizeSchemaRequest } from "../schema-request.ts";
 import { formatSchemaText, versionResponse } from "../schema-response.ts";
 
 export const serveVersions: RegisterRoutes = (route) => {
@@ -28,7 +28,7 @@ export const serveVersions: RegisterRoutes = (route) => {
   });
   route("POST", "/subjects/:subject/versions", async (call) => {
     const { subject } = call;
-    const request = await permittedSchema(call, "WRITE");
+    const request = await authorizeSchemaRequest(call, "WRITE");
     // All subjects share the ids.
     if (request.id !== undefined && modeFor(call.parts.state, subject) === "IMPORT")
       await call.permissions.require("WRITE", [undefined]);
@@ -53,25 +53,25 @@ export const serveVersions: RegisterRoutes = (route) => {
   });
   route("DELETE", "/subjects/:subject/versions/:version", async (call) => {
     const { subject } = call;
-    const version = versionIn(call.param("version"));
+    const version = parseVersion(call.param("version"));
     await call.permissions.require("WRITE", [subject]);
     const isPermanent = call.flag("permanent");
     return call.registry.change((parts) =>
-      deleteVersion(parts.state, foundVersion(parts, subject, version, { isDeletedFound: true }), { isPermanent }),
+      deleteVersion(parts.state, requireVersion(parts, subject, version, { isDeletedFound: true }), { isPermanent }),
     );
   });
 };
 
 async function readableVersion(call: RegistryCall): Promise<SchemaVersion> {
   const { subject } = call;
-  const version = versionIn(call.param("version"));
+  const version = parseVersion(call.param("version"));
   await call.permissions.require("DESCRIBE", [subject]);
-  return foundVersion(call.parts, subject, version, { isDeletedFound: call.flag("deleted") });
+  return requireVersion(call.parts, subject, version, { isDeletedFound: call.flag("deleted") });
 }
 
 /** Without a version, returns the latest one that is not deleted. */
-export function foundVersion(
-  { state }: RegistryParts,
+export function requireVersion(
+  { state }: RegistryContext,
   subject: string,
   version: number | undefined,
   { isDeletedFound }: { readonly isDeletedFound: boolean },

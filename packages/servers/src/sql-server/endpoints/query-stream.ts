@@ -7,7 +7,7 @@ import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
 import { errorResponseOf } from "../failure.ts";
 import { acceptedMediaType, delimited, json } from "../media-types.ts";
-import { printedLines } from "../printed-lines.ts";
+import { printTopicFormat } from "../printed-lines.ts";
 import { type Body, sessionOf, textField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
 import { type RowsFormat, sendItems, sendRows } from "../send-items.ts";
@@ -22,7 +22,8 @@ export function serveQueryStream(server: FastifyInstance, { callerOf, responses 
     if (result.type === "rows") {
       const form = mediaType === json ? rowsInArray(result) : rowsInLines(result);
       await sendRows(reply, response, result, form);
-    } else if (mediaType === delimited) await sendItems(reply, response, { items: result.lines, form: printedLines });
+    } else if (mediaType === delimited)
+      await sendItems(reply, response, { items: result.lines, form: printTopicFormat });
     else {
       response.stop("PRINT returns lines.");
       throw new RequestRefused(406, `PRINT returns lines: the response can be ${delimited}, not ${mediaType}.`);

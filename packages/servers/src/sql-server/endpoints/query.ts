@@ -4,7 +4,7 @@ import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
 import { errorResponseOf } from "../failure.ts";
 import { acceptedMediaType, json, ksqlJson } from "../media-types.ts";
-import { printedLines } from "../printed-lines.ts";
+import { printTopicFormat } from "../printed-lines.ts";
 import { type Body, sessionOf, textField } from "../request-body.ts";
 import { type RowsFormat, sendItems, sendRows } from "../send-items.ts";
 
@@ -15,7 +15,7 @@ export function serveQuery(server: FastifyInstance, { callerOf, responses }: Sql
     const session = sessionOf(request.body);
     const response = responses.open(request, reply);
     const result = await callerOf(request).engine.query(text, session, response);
-    if (result.type === "lines") await sendItems(reply, response, { items: result.lines, form: printedLines });
+    if (result.type === "lines") await sendItems(reply, response, { items: result.lines, form: printTopicFormat });
     else await sendRows(reply, response, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType));
   });
 }

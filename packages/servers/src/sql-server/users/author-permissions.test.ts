@@ -14,7 +14,7 @@ import { openService, type Session, type SqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { createAuthenticator } from "../../registry-server/login.ts";
 import { createRegistryServer } from "../../registry-server/server.ts";
-import { readRules } from "./read-rules.ts";
+import { loadAcls } from "./read-rules.ts";
 
 const users = { server: "1", anna: "2", ben: "3", cleo: "4" };
 const node = await startNode({
@@ -36,7 +36,7 @@ const service = await openService({
   ...node.clientOptions,
   stateDirectory: directory,
   logger: silentLogger,
-  readRules,
+  readRules: loadAcls,
 });
 const admin = new Kafka(node.clientOptions);
 const clients: Kafka[] = [admin];

@@ -12,7 +12,7 @@ import { forwardedForHeader } from "../../http-security/forwarded-for-header.ts"
 import { UserSessions } from "../../http-security/user-sessions.ts";
 import { createSqlServer } from "../server.ts";
 import { createAuthenticator } from "./login.ts";
-import { readRules } from "./read-rules.ts";
+import { loadAcls } from "./read-rules.ts";
 
 const users = { server: "1", anna: "über:2" };
 
@@ -27,7 +27,12 @@ test("requests run as the logged-in user, and health probes need no login", asyn
   });
   const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
   context.after(() => rm(stateDirectory, { recursive: true, force: true }));
-  await using engine = await openService({ ...node.clientOptions, stateDirectory, readRules, logger: silentLogger });
+  await using engine = await openService({
+    ...node.clientOptions,
+    stateDirectory,
+    readRules: loadAcls,
+    logger: silentLogger,
+  });
   const { clock } = createRealWorld({ logger: silentLogger });
   const sessions = new UserSessions({ clock, logIn: clusterLogin(() => ({ brokers: node.bootstrapServers })) });
   const server = createSqlServer({ engine, authenticate: createAuthenticator(engine, sessions, { tls: undefined }) });

@@ -6,11 +6,11 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { type AclDecision, aclFromNames, decideByAcls } from "@samsa/metadata/acls";
 import { AclIndex } from "@samsa/metadata/image";
 import { type AclOperation, aclResourceType, wildcard } from "@samsa/protocol/acl-codes";
-import type { AclLoader, Author, TopicUse } from "@samsa/sql";
+import type { AclLoader, Author, TopicAccess } from "@samsa/sql";
 
 const allowsAllKey = "allow.everyone.if.no.acl.found";
 
-export const readRules: AclLoader = async (kafka) => {
+export const loadAcls: AclLoader = async (kafka) => {
   let rules: AclIndex;
   let mayAllowAll: boolean;
   try {
@@ -44,7 +44,7 @@ function isEnough({ isAllowed }: AclDecision, { beyondRules }: Author, mayAllowA
   return isAllowed ?? (beyondRules === "no rule" && mayAllowAll);
 }
 
-function requestedIn({ reads, writes }: TopicUse): (readonly [string, AclOperation])[] {
+function requestedIn({ reads, writes }: TopicAccess): (readonly [string, AclOperation])[] {
   return [...reads.map((topic) => [topic, "READ"] as const), ...writes.map((topic) => [topic, "WRITE"] as const)];
 }
 

@@ -3,7 +3,7 @@
 import { messageOf } from "@samsa/env";
 import type { CallTypes, SqlFunction } from "../../functions/sql-function.ts";
 import type { Call, Expression, Lambda } from "../../parser/expression-tree.ts";
-import { Refusal } from "../../refusal.ts";
+import { StatementError } from "../../refusal.ts";
 import { castOf } from "../../values/casts.ts";
 import { fittedDecimal } from "../../values/decimals.ts";
 import { reportMisfit } from "../../values/misfits.ts";
@@ -50,7 +50,7 @@ export function resolveCall(call: Call, compiler: Compiler): ResolvedCall {
     const isSettled = [...before].every(([name, type]) => isSameType(type, match.bindings.get(name) ?? type));
     if (isSettled) return resolved(call, match, values);
   }
-  throw new Refusal(call, "The result type of the lambda changes with each step. Use CAST in the lambda.");
+  throw new StatementError(call, "The result type of the lambda changes with each step. Use CAST in the lambda.");
 }
 
 function compileArgument(call: Call, node: Expression, index: number, compiler: Compiler): Argument {
@@ -58,7 +58,7 @@ function compileArgument(call: Call, node: Expression, index: number, compiler: 
   if (!compiler.context.functions.takesUnit(call.name.name, index)) return compiler.compile(node);
   const ms = node.type === "column" ? timeUnitMs(node.name.name) : undefined;
   if (ms !== undefined) return compiledLiteral(int, ms);
-  throw new Refusal(node, "Unknown unit of time. Expected DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS.");
+  throw new StatementError(node, "Unknown unit of time. Expected DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS.");
 }
 
 function resolved(call: Call, { signature, bindings }: Match, values: readonly CompiledExpression[]): ResolvedCall {
@@ -67,7 +67,7 @@ function resolved(call: Call, { signature, bindings }: Match, values: readonly C
   const { result: given } = definition;
   const type = typeof given === "function" ? given(argumentTypes) : result && boundType(result, bindings);
   if (type === undefined) {
-    throw new Refusal(call, `The result type of ${definition.name} is unknown for NULL. Use CAST(NULL AS …).`);
+    throw new StatementError(call, `The result type of ${definition.name} is unknown for NULL. Use CAST(NULL AS …).`);
   }
   return { definition, types: { arguments: argumentTypes, result: type }, arguments: values };
 }
@@ -91,7 +91,7 @@ function compileLambda(lambda: Lambda, match: Match, index: number, compiler: Co
   const variables = lambda.parameters.map((parameter, position) => {
     const type = boundType(pattern.parameters[position] ?? pattern.result, match.bindings);
     if (type === undefined)
-      throw new Refusal(parameter, "The type of this expression is unknown, because the collection is NULL.");
+      throw new StatementError(parameter, "The type of this expression is unknown, because the collection is NULL.");
     return { name: parameter.name, type, value: null as SqlValue };
   });
   const body = compiler.withVariables(variables).compile(lambda.body);
@@ -118,7 +118,7 @@ function bindResult(
   const expected = boundType(result, bindings);
   if (result.kind !== "any") return expected === undefined ? body : coerce(body, expected, lambda.body);
   const type = expected && body.type ? stateType(expected, body.type) : (expected ?? body.type);
-  if (type === null) throw new Refusal(lambda.body, "The type of this NULL is unknown. Use CAST(NULL AS …).");
+  if (type === null) throw new StatementError(lambda.body, "The type of this NULL is unknown. Use CAST(NULL AS …).");
   bindings.set(result.name, type);
   if (body.type?.kind !== "DECIMAL" || type.kind !== "DECIMAL" || isSameType(body.type, type))
     return coerce(body, type, lambda.body);
@@ -146,7 +146,7 @@ export function compileCall(call: Call, compiler: Compiler): CompiledExpression 
       definition.kind === "aggregate"
         ? "aggregates several rows, so it is only allowed in SELECT or HAVING of a query with GROUP BY"
         : "returns several rows, so it is only allowed in SELECT, and not inside another expression";
-    throw new Refusal(call, `${definition.name} ${reason}.`);
+    throw new StatementError(call, `${definition.name} ${reason}.`);
   }
   const applied = {
     call: definition.create(types) as (...values: SqlValue[]) => SqlValue,

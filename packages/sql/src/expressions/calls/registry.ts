@@ -5,7 +5,7 @@ import type { SqlFunction } from "../../functions/sql-function.ts";
 import { withCheckedResults } from "../../functions/user-results.ts";
 import type { Call } from "../../parser/expression-tree.ts";
 import { nearestName } from "../../parser/nearest-name.ts";
-import { Refusal } from "../../refusal.ts";
+import { StatementError } from "../../refusal.ts";
 import { typeText } from "../../values/sql-type.ts";
 import { type Argument, type Match, matchSignature, type Signature, signatureOf, signatureText } from "./signatures.ts";
 
@@ -83,7 +83,7 @@ export class FunctionRegistry {
     const signatures = this.#signatures.get(name);
     if (signatures === undefined) {
       const nearest = nearestName(name, this.#signatures.keys());
-      throw new Refusal(
+      throw new StatementError(
         call.name,
         `Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
       );
@@ -99,7 +99,7 @@ export class FunctionRegistry {
       return best;
     }
     const possible = [...new Set(signatures.map(signatureText))].join("\n  ");
-    throw new Refusal(
+    throw new StatementError(
       call,
       `${name} does not accept (${given.map(argumentText).join(", ")}). It accepts\n  ${possible}`,
     );

@@ -6,7 +6,7 @@
 import type { SqlFunction } from "../../functions/sql-function.ts";
 import type { Lambda } from "../../parser/expression-tree.ts";
 import { isSameType, type SqlType } from "../../values/sql-type.ts";
-import { asDecimal, isNumber, wideningOf } from "../../values/widening.ts";
+import { asDecimal, isNumber, wideningConversion } from "../../values/widening.ts";
 import { commonSupertype } from "../coerce.ts";
 import type { CompiledExpression } from "../compiled.ts";
 import { type Bindings, parseTypePattern, patternText, type TypePattern } from "./type-pattern.ts";
@@ -138,7 +138,7 @@ const numbers: readonly SqlType["kind"][] = ["INT", "BIGINT", "DECIMAL", "DOUBLE
 function costOfWidening(from: SqlType, to: SqlType): number | undefined {
   if (isSameType(from, to)) return 0;
   if (from.kind === "VARCHAR" && ["DATE", "TIME", "TIMESTAMP"].includes(to.kind)) return costs.textToMoment;
-  if (wideningOf(from, to) === undefined) return undefined;
+  if (wideningConversion(from, to) === undefined) return undefined;
   const steps = isNumber(from) ? numbers.indexOf(to.kind) - numbers.indexOf(from.kind) : 0;
   return Math.max(steps, 1) * costs.step;
 }

@@ -32,7 +32,7 @@ interface Reading {
 /** By the indexes of the message, which only Protobuf has. */
 const readings = new WeakMap<StoredSchema, Map<string, Reading>>();
 
-export function readingOf(stored: StoredSchema, indexes?: readonly number[]): Reading {
+export function schemaReadOptionsOf(stored: StoredSchema, indexes?: readonly number[]): Reading {
   const known = readings.get(stored) ?? new Map<string, Reading>();
   const name = indexes?.join() ?? "";
   const found = known.get(name);
@@ -56,7 +56,7 @@ export function schemaDocument(
   const stored = registry.get(key);
   const { schemaType } = stored.source;
   const message = schemaType === "PROTOBUF" ? decodeIndexes(rest) : undefined;
-  const { type, decode } = readingOf(stored, message?.indexes);
+  const { type, decode } = schemaReadOptionsOf(stored, message?.indexes);
   const plain = decode(data ?? rest.subarray(message?.length ?? 0));
   const replacedText = schemaType === "AVRO" ? lastReplacedAvroText() : undefined;
   return { plain, type, isJson: schemaType === "JSON", replacedText };

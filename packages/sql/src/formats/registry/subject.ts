@@ -13,7 +13,7 @@ import { type DecodedDocument, documentReader, memoizeByType, withHeaderTypes } 
 import { jsonFormat } from "../json.ts";
 import type { FormatColumn, FormatSettings, ReadOptions, RegistryFormatName, RowFormat } from "../row-format.ts";
 import { typedWriter } from "../typed/typed-writers.ts";
-import { formatOfSchema, readingOf, schemaDocument } from "./schema-documents.ts";
+import { formatOfSchema, schemaDocument, schemaReadOptionsOf } from "./schema-documents.ts";
 import type { SchemaRegistry } from "./schema-registry.ts";
 
 /** A value was to be written before `ready` had resolved. */
@@ -110,7 +110,7 @@ export class Subject {
     );
     const typeOf = (key: number | string): AnnotatedType | undefined => {
       try {
-        return readingOf(this.registry.get(key)).type;
+        return schemaReadOptionsOf(this.registry.get(key)).type;
       } catch {
         if (columns.some(({ type }) => needsEncoding(type)))
           options.report?.(`the schema ${key} is not available, so times, decimals and bytes may be wrong`);

@@ -7,16 +7,21 @@ import { type Field, matchingFields } from "@samsa/values";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 
 /** Returns the type that describes the same plain values, in the structure of `column`. */
-export function alignedType(written: AnnotatedType, column: SqlType): AnnotatedType {
+export function typeAlignedToColumn(written: AnnotatedType, column: SqlType): AnnotatedType {
   const type = viewOf(written, column.kind);
-  if (type.kind === "list" && column.kind === "ARRAY") return { ...type, items: alignedType(type.items, column.items) };
+  if (type.kind === "list" && column.kind === "ARRAY")
+    return { ...type, items: typeAlignedToColumn(type.items, column.items) };
   if (type.kind === "map" && column.kind === "MAP")
-    return { ...type, keys: alignedType(type.keys, column.keys), values: alignedType(type.values, column.values) };
+    return {
+      ...type,
+      keys: typeAlignedToColumn(type.keys, column.keys),
+      values: typeAlignedToColumn(type.values, column.values),
+    };
   if (type.kind !== "struct" || column.kind !== "STRUCT") return type;
   const columns = new Map(fieldsOfColumns(type.fields, column.fields).map((field, at) => [field, column.fields[at]]));
   const fields = type.fields.map((field): AnnotatedField => {
     const own = columns.get(field);
-    return own === undefined ? field : { ...field, type: alignedType(field.type, own.type) };
+    return own === undefined ? field : { ...field, type: typeAlignedToColumn(field.type, own.type) };
   });
   return { ...type, fields };
 }

@@ -3,11 +3,11 @@ import { typeOfSchema } from "@samsa/registry/types";
 import { protobufDecoders, protobufEncoder, Slab } from "@samsa/registry/values";
 import type { FormatColumn, ReadOptions, RowFormat } from "../row-format.ts";
 import { generatedSchema, type NullableRepresentation } from "./generated-schema.ts";
-import { typedCheck } from "./typed-check.ts";
+import { valueLossCheck } from "./typed-check.ts";
 import { typedColumnsReader, typedReader } from "./typed-readers.ts";
 import { typedWriter } from "./typed-writers.ts";
-import { unknownNumber } from "./unknown-numbers.ts";
-import { fieldsMisfit } from "./unread-fields.ts";
+import { findUnknownFieldNumber } from "./unknown-numbers.ts";
+import { fieldMismatchReport } from "./unread-fields.ts";
 
 const noPrefix = Buffer.alloc(0);
 
@@ -28,7 +28,7 @@ export function protobufNosrFormat(
   const write = typedWriter(type, columns, message === undefined);
   const fields = message?.type.kind === "STRUCT" ? message.type.fields : columns;
   const primary = options.check?.part === "primaryKey" ? options.check : undefined;
-  const checkTimes = primary && typedCheck(type, { kind: "STRUCT", fields }, "", options);
+  const checkTimes = primary && valueLossCheck(type, { kind: "STRUCT", fields }, "", options);
   const slab = new Slab();
   return {
     decode(bytes, row, from) {
@@ -37,9 +37,9 @@ export function protobufNosrFormat(
       else row[from] = readMessage(plain);
       if (primary === undefined) return;
       checkTimes?.(plain);
-      const number = unknownNumber(bytes, fields);
+      const number = findUnknownFieldNumber(bytes, fields);
       const unread = number === undefined ? [] : [`a field with the number ${number}`];
-      const misfit = fieldsMisfit(primary, "", { missing: [], unread });
+      const misfit = fieldMismatchReport(primary, "", { missing: [], unread });
       if (misfit !== undefined) options.report?.(misfit);
     },
     encode: (row, from, report) =>

@@ -1,20 +1,20 @@
 /** Reports what the values of a known type lose in their columns. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { insertLosses } from "../../values/insert-losses.ts";
+import { lossyInsertWarnings } from "../../values/insert-losses.ts";
 import { isSameType, type SqlType, varchar } from "../../values/sql-type.ts";
 import type { ReadOptions } from "../row-format.ts";
 import { typedReader } from "./typed-readers.ts";
-import { schemaMisfits } from "./unread-fields.ts";
+import { schemaMismatchReports } from "./unread-fields.ts";
 
 /** The returned function gets each plain value after it was read. Undefined if no value can lose anything. */
-export function typedCheck(
+export function valueLossCheck(
   written: AnnotatedType,
   column: SqlType,
   path: string,
   { check, report }: ReadOptions,
 ): ((plain: unknown) => void) | undefined {
   if (check === undefined || report === undefined) return undefined;
-  const misfits = [...schemaMisfits(check, written, column, path)];
+  const misfits = [...schemaMismatchReports(check, written, column, path)];
   const texts = check.part === "primaryKey" ? withTimesAsText(column) : column;
   const readTexts = isSameType(texts, column) ? undefined : typedReader(written, texts, path);
   if (misfits.length === 0 && readTexts === undefined) return undefined;
@@ -22,7 +22,8 @@ export function typedCheck(
     if (plain === null) return;
     for (const misfit of misfits) report(misfit);
     try {
-      for (const loss of insertLosses(readTexts?.(plain) ?? null, texts, column, path)) report(loss.replace(/^->/, ""));
+      for (const loss of lossyInsertWarnings(readTexts?.(plain) ?? null, texts, column, path))
+        report(loss.replace(/^->/, ""));
     } catch {
       // Nanoseconds end in the year 2262, but the column has its value.
     }

@@ -1,24 +1,33 @@
 /** Converts plain values whose type is known, from a schema or from the header `samsa.types`, to column values. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { decoder, fieldOf, isPlainObject, Misfit, MisfitError, mismatch, orThrow, type Type } from "@samsa/values";
-import { type Conversion, castOf, castOfPlain, identityConversion } from "../../values/casts.ts";
+import {
+  decoder,
+  fieldOf,
+  findTypeMismatch,
+  isPlainObject,
+  Misfit,
+  MisfitError,
+  orThrow,
+  type Type,
+} from "@samsa/values";
+import { type Conversion, castOf, identityConversion, scalarCastOf } from "../../values/casts.ts";
 import { type SqlType, type StructField, typeText, varchar } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
-import { alignedType, fieldsOfColumns } from "./aligned-types.ts";
+import { fieldsOfColumns, typeAlignedToColumn } from "./aligned-types.ts";
 import { typeOfSql } from "./sql-types.ts";
 
 /** Throws an Error with the path, the original and the reason if the value does not fit. */
-export type PlainReader = (plain: unknown) => SqlValue;
+export type PlainValueReader = (plain: unknown) => SqlValue;
 
 /** Writes the column values into `row`, starting at index `from`. */
 export type ColumnsReader = (plain: unknown, row: SqlValue[], from: number) => void;
 
 /** Replaces the reader of the column with this index. */
-export type ColumnReaderWrapper = (read: PlainReader, index: number) => PlainReader;
+export type ColumnReaderWrapper = (read: PlainValueReader, index: number) => PlainValueReader;
 
 /** `path` names the value in errors. */
-export function typedReader(written: AnnotatedType, column: SqlType, path: string): PlainReader {
-  const from = alignedType(written, column);
+export function typedReader(written: AnnotatedType, column: SqlType, path: string): PlainValueReader {
+  const from = typeAlignedToColumn(written, column);
   const exact = exactType(from, column);
   const decode = decoder(from, typeOfSql(exact));
   const finish = castOf(exact, column, lastStep) ?? identityConversion;
@@ -70,7 +79,7 @@ function exactType(from: Type, column: SqlType): SqlType {
 }
 
 function lastStep(from: SqlType, to: SqlType): Conversion | undefined {
-  if (to.kind !== "TIMESTAMP") return castOfPlain(from, to);
+  if (to.kind !== "TIMESTAMP") return scalarCastOf(from, to);
   return (value) => (typeof value === "number" ? value : orThrow<never>(new Misfit(value, beyondTimestamps)));
 }
 
@@ -78,6 +87,6 @@ const beyondTimestamps = "is outside the range of TIMESTAMP";
 
 /** Returns why no value of the type can be read into the column; undefined if some can. */
 export function columnMismatch(written: AnnotatedType, { name, type }: StructField): string | undefined {
-  const reason = mismatch(alignedType(written, type), typeOfSql(type));
+  const reason = findTypeMismatch(typeAlignedToColumn(written, type), typeOfSql(type));
   return reason && `The column ${name} is ${typeText(type)}, but ${reason}.`;
 }

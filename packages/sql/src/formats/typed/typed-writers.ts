@@ -1,10 +1,10 @@
 /** Converts column values to the plain values of a schema's codec. */
 import { type AnnotatedType, omitNulls } from "@samsa/registry/types";
-import { convert, encoder, mismatch, orThrow, type Type } from "@samsa/values";
+import { convert, encoder, findTypeMismatch, orThrow, type Type } from "@samsa/values";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { alignedType, fieldsOfColumns } from "./aligned-types.ts";
-import { lostNullsCheck } from "./lost-nulls.ts";
+import { fieldsOfColumns, typeAlignedToColumn } from "./aligned-types.ts";
+import { nullLossCheck } from "./lost-nulls.ts";
 import { typeOfSql } from "./sql-types.ts";
 
 /**
@@ -18,13 +18,13 @@ export function typedWriter(
 ): (row: Row, from: number, report?: (misfit: string) => void) => unknown {
   const struct: SqlType = { kind: "STRUCT", fields: columns };
   const whole = isWrapped ? struct : (columns[0]?.type ?? struct);
-  const [own, target] = [typeOfSql(whole), alignedType(schema, whole)];
+  const [own, target] = [typeOfSql(whole), typeAlignedToColumn(schema, whole)];
   if (isWrapped && target.kind !== "struct" && target.kind !== "json")
     throw new Error("it has no fields, so it needs WRAP_SINGLE_VALUE = FALSE");
-  const reason = unmatchedField(whole, target, "") ?? mismatch(own, target);
+  const reason = unmatchedField(whole, target, "") ?? findTypeMismatch(own, target);
   if (reason !== undefined) throw new Error(reason);
   const [toTarget, encode, withoutNulls] = [convert(own, target), encoder(target), omitNulls(target)];
-  const checkNulls = lostNullsCheck(whole, target, isWrapped ? "" : columns[0]?.name);
+  const checkNulls = nullLossCheck(whole, target, isWrapped ? "" : columns[0]?.name);
   return (row, from, report) => {
     const value = isWrapped ? row.slice(from, from + columns.length) : (row[from] ?? null);
     const plain = withoutNulls(encode(orThrow(toTarget(value))));

@@ -4,7 +4,7 @@ import type { StructField } from "../../values/sql-type.ts";
 const wireTypes = { varint: 0, fixed64: 1, delimited: 2, fixed32: 5 };
 
 /** Returns the first such number, at any depth. The decoder has accepted the bytes. */
-export function unknownNumber(bytes: Uint8Array, fields: readonly StructField[]): number | undefined {
+export function findUnknownFieldNumber(bytes: Uint8Array, fields: readonly StructField[]): number | undefined {
   let at = 0;
   const readVarint = (): number => {
     for (let value = 0, factor = 1; ; factor *= 128) {
@@ -24,7 +24,8 @@ export function unknownNumber(bytes: Uint8Array, fields: readonly StructField[])
     else if (wireType === wireTypes.delimited) {
       const length = readVarint();
       const item = type.kind === "ARRAY" ? type.items : type;
-      const inner = item.kind === "STRUCT" ? unknownNumber(bytes.subarray(at, at + length), item.fields) : undefined;
+      const inner =
+        item.kind === "STRUCT" ? findUnknownFieldNumber(bytes.subarray(at, at + length), item.fields) : undefined;
       if (inner !== undefined) return inner;
       at += length;
     } else return number;

@@ -1,7 +1,7 @@
 /** Compares the fields of a record with the columns. A field without a column is ignored, unless that loses data. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { SqlType } from "../../values/sql-type.ts";
-import { alignedType, fieldsOfColumns } from "./aligned-types.ts";
+import { fieldsOfColumns, typeAlignedToColumn } from "./aligned-types.ts";
 
 export interface FieldsCheck {
   /** Rows replace each other if their primary keys become equal, so these must not lose anything. */
@@ -23,7 +23,7 @@ export const isIgnored = ({ ignored }: FieldsCheck, columnPath: string, name: st
  * `missing` has the columns without a field, and `unread` the fields without a column. A missing field alone is no
  * misfit: the row is older than its column, or its producer has dropped that.
  */
-export function fieldsMisfit(
+export function fieldMismatchReport(
   check: FieldsCheck,
   columnPath: string,
   names: Readonly<Record<"missing" | "unread", readonly string[]>>,
@@ -42,17 +42,17 @@ export function fieldsMisfit(
 }
 
 /** The misfits of all records with this schema, at any depth. */
-export function* schemaMisfits(
+export function* schemaMismatchReports(
   check: FieldsCheck,
   written: AnnotatedType,
   column: SqlType,
   path: string,
 ): Generator<string> {
-  const type = alignedType(written, column);
+  const type = typeAlignedToColumn(written, column);
   if (type.kind === "list" && column.kind === "ARRAY")
-    yield* schemaMisfits(check, type.items, column.items, `${path}[]`);
+    yield* schemaMismatchReports(check, type.items, column.items, `${path}[]`);
   if (type.kind === "map" && column.kind === "MAP")
-    yield* schemaMisfits(check, type.values, column.values, `${path}[]`);
+    yield* schemaMismatchReports(check, type.values, column.values, `${path}[]`);
   if (column.kind !== "STRUCT" || (type.kind !== "struct" && type.kind !== "union")) return;
   const members = type.kind === "struct" ? type.fields : type.branches;
   const fields = fieldsOfColumns(members, column.fields);
@@ -60,10 +60,10 @@ export function* schemaMisfits(
   const missing = column.fields.filter((_, index) => fields[index] === undefined).map(({ name }) => name);
   const unread = members.filter((field) => !read.has(field)).map(({ name }) => name);
   // The conversion refuses a value of a branch without a column.
-  const misfit = type.kind === "struct" ? fieldsMisfit(check, path, { missing, unread }) : undefined;
+  const misfit = type.kind === "struct" ? fieldMismatchReport(check, path, { missing, unread }) : undefined;
   if (misfit !== undefined) yield misfit;
   for (const [index, own] of column.fields.entries()) {
     const field = fields[index];
-    if (field !== undefined) yield* schemaMisfits(check, field.type, own.type, fieldPath(path, own.name));
+    if (field !== undefined) yield* schemaMismatchReports(check, field.type, own.type, fieldPath(path, own.name));
   }
 }

@@ -3,7 +3,7 @@
 import { valueJson } from "../../values/json-text.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
-import { keepLast } from "../collections/keep-last.ts";
+import { memoizeLast } from "../collections/keep-last.ts";
 import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
 import { compactJson, fieldsOf, itemsOf, plainText, readFirstJson, readJson } from "./json-parts.ts";
 import { parseJsonPath } from "./json-path.ts";
@@ -46,7 +46,7 @@ function isJson(text: string): boolean {
 }
 
 function extractField(): (text: string, path: string) => string | null {
-  const pathOf = keepLast(parseJsonPath);
+  const pathOf = memoizeLast(parseJsonPath);
   return (text, path) => {
     let json = readFirstJson(text);
     for (const step of pathOf(path)) {

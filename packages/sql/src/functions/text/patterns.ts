@@ -3,7 +3,7 @@
  * throws an error that says so.
  */
 import { RE2JS } from "re2js";
-import { keepLast } from "../collections/keep-last.ts";
+import { memoizeLast } from "../collections/keep-last.ts";
 import { type Evaluate, type SqlFunction, typedScalar } from "../sql-function.ts";
 
 export const patternFunctions: readonly SqlFunction[] = [
@@ -68,6 +68,6 @@ function withPattern(
   description: string,
   create: (compile: (pattern: string) => RE2JS) => Evaluate,
 ): SqlFunction {
-  const prepare = () => create(keepLast((pattern) => RE2JS.compile(pattern)));
+  const prepare = () => create(memoizeLast((pattern) => RE2JS.compile(pattern)));
   return typedScalar(name, parameters, result, prepare, { description });
 }

@@ -3,7 +3,7 @@ import { overflowed } from "../../values/misfits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { TimePattern } from "../../values/time-patterns/time-pattern.ts";
 import { offsetAt, offsetOfLocal, timeZone } from "../../values/time-patterns/time-zones.ts";
-import { keepLast } from "../collections/keep-last.ts";
+import { memoizeLast } from "../collections/keep-last.ts";
 import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
 
 const dayPattern = "a pattern such as dd.MM.yyyy";
@@ -107,7 +107,7 @@ function withPattern(
   ...zone: readonly string[]
 ): SqlFunction {
   const create = () => {
-    const patternOf = keepLast((text) => new TimePattern(text));
+    const patternOf = memoizeLast((text) => new TimePattern(text));
     return (value: never, pattern: string, zoneName?: string) => convert(patternOf(pattern), value, zoneName);
   };
   return typedScalar(name, [from, "VARCHAR", ...zone], to, create, { description });

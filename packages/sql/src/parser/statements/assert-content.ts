@@ -32,7 +32,7 @@ export interface AssertSource extends Node {
 }
 
 /** Parses what follows ASSERT; returns undefined if it is none of these statements. */
-export function takeAssertContent(reader: TokenReader): WithoutRange<AssertValues | AssertSource> | undefined {
+export function tryReadAssertContent(reader: TokenReader): WithoutRange<AssertValues | AssertSource> | undefined {
   const isDeletion = reader.takeWord("NULL", "VALUES");
   if (isDeletion || reader.takeWord("VALUES")) {
     const source = reader.readName();

@@ -14,14 +14,14 @@ export interface Describe extends Node {
   readonly isExtended: boolean;
 }
 
-export interface DescribeOther extends Node {
+export interface DescribeFunctionOrConnector extends Node {
   readonly type: "describe other";
   readonly kind: "FUNCTION" | "CONNECTOR";
   readonly name: Name;
 }
 
 /** Parses what follows DESCRIBE. */
-export function readDescribe(reader: TokenReader): WithoutRange<Describe | DescribeOther> {
+export function readDescribe(reader: TokenReader): WithoutRange<Describe | DescribeFunctionOrConnector> {
   for (const kind of ["FUNCTION", "CONNECTOR"] as const) {
     if (reader.takeWord(kind)) return { type: "describe other", kind, name: readNameOrText(reader) };
   }
@@ -34,6 +34,6 @@ export function printDescribe({ what, isExtended }: Describe): string {
   return `DESCRIBE ${typeof what === "string" ? what : printName(what)}${isExtended ? " EXTENDED" : ""}`;
 }
 
-export function printDescribeOther({ kind, name }: DescribeOther): string {
+export function printDescribeFunctionOrConnector({ kind, name }: DescribeFunctionOrConnector): string {
   return `DESCRIBE ${kind} ${printName(name)}`;
 }

@@ -1,6 +1,6 @@
 /** Prints the records of a topic: `PRINT topic [FROM BEGINNING] [INTERVAL | SAMPLE number] [LIMIT number]`. */
 import { printText, readTopic } from "../names.ts";
-import { takeLimit } from "../select.ts";
+import { tryReadLimit } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
 import type { Node, TextLiteral, WithoutRange } from "../tree.ts";
 
@@ -19,7 +19,7 @@ export function readPrintTopic(reader: TokenReader): WithoutRange<PrintTopic> {
   const isFromBeginning = reader.takeWord("FROM", "BEGINNING");
   const isSampled = reader.takeWord("INTERVAL") || reader.takeWord("SAMPLE");
   const interval = isSampled ? { interval: reader.takeKind("number") ?? reader.fail() } : {};
-  const limit = takeLimit(reader);
+  const limit = tryReadLimit(reader);
   return { type: "print topic", topic, isFromBeginning, ...interval, ...(limit === undefined ? {} : { limit }) };
 }
 

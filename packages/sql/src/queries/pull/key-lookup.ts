@@ -7,7 +7,7 @@ import { type PlanContext, planExpression } from "../../plan/plan-context.ts";
 import { relationOf } from "../../plan/read-source.ts";
 import { findColumn, type Relation } from "../../plan/relation.ts";
 import { scopeOf } from "../../plan/stage.ts";
-import { Refusal } from "../../refusal.ts";
+import { StatementError } from "../../refusal.ts";
 import { castOf } from "../../values/casts.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 
@@ -44,7 +44,7 @@ export function requireKeys(select: Select, context: PlanContext): void {
   const { from, joins, where } = select;
   const relation = relationOf(context.source(from.name), (from.alias ?? from.name).name);
   if (joins.length === 0 && where !== undefined && relation.keys.length === 1 && limitsKey(where, relation)) return;
-  throw new Refusal(
+  throw new StatementError(
     select.where ?? table,
     `This query reads all rows of ${table.name.name}, but ksql.query.pull.table.scan.enabled is false. Restrict the key in WHERE.`,
   );

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
-import { rowsOf, fromBeginning as session, startNodeBed, until } from "../../../tools/node-bed.ts";
+import { fromBeginning as session, sortedJsonRows, startTestNodeFixture, until } from "../../../tools/node-bed.ts";
 import { openService } from "../../service/open-service.ts";
 import type { SqlService } from "../../service/sql-service.ts";
 import { rowJson } from "../../values/json-text.ts";
 import type { ForwardQuery } from "./forward-query.ts";
 
-const { brokers, kafka, directory } = await startNodeBed();
+const { brokers, kafka, directory } = await startTestNodeFixture();
 
 /** Replaces HTTP: servers by endpoint, and the statements that were sent to them. */
 const servers = new Map<string, SqlService>();
@@ -82,9 +82,9 @@ test("a pull query by key is served from the state stores through any server, wi
       const query = `SELECT *, ROWTIME FROM ${table};`;
       // ROWOFFSET is only in the topic, so this reads the topic.
       const read = `SELECT *, ROWTIME FROM ${table} WHERE ROWOFFSET >= 0;`;
-      await until(async () => (await rowsOf(first, read)).length === rows);
-      await until(async () => `${await rowsOf(first, read)}` === `${await rowsOf(second, query)}`);
-      return rowsOf(first, read);
+      await until(async () => (await sortedJsonRows(first, read)).length === rows);
+      await until(async () => `${await sortedJsonRows(first, read)}` === `${await sortedJsonRows(second, query)}`);
+      return sortedJsonRows(first, read);
     }),
   );
   const [turnover, hours] = expected;
@@ -93,7 +93,7 @@ test("a pull query by key is served from the state stores through any server, wi
   // Wait until each server has some of the tasks.
   await until(async () => {
     forwarded.length = 0;
-    for (const city of cities) await rowsOf(first, `SELECT * FROM turnover WHERE city = '${city}';`);
+    for (const city of cities) await sortedJsonRows(first, `SELECT * FROM turnover WHERE city = '${city}';`);
     return forwarded.length > 0 && forwarded.length < cities.length;
   });
   await emptyTopics(["TURNOVER", "HOURS"]);
@@ -101,7 +101,10 @@ test("a pull query by key is served from the state stores through any server, wi
     for (const [index, table] of tables.entries())
       for (const city of cities) {
         // Aliases with that name do not need the topic.
-        const found = await rowsOf(service, `SELECT *, ROWTIME FROM ${table} WHERE city IN ('${city}', 'ROWOFFSET');`);
+        const found = await sortedJsonRows(
+          service,
+          `SELECT *, ROWTIME FROM ${table} WHERE city IN ('${city}', 'ROWOFFSET');`,
+        );
         assert.deepEqual(
           found,
           expected[index]?.filter((row) => row.includes(city)),
@@ -114,6 +117,6 @@ test("a pull query by key is served from the state stores through any server, wi
   await query("SELECT * FROM turnover WHERE city = 'Oslo';");
   await query("SELECT * FROM orders;");
   const bounded = "SELECT * FROM hours WHERE 'Oslo' = city AND WINDOWSTART > 3600000;";
-  assert.deepEqual(await rowsOf(second, bounded), ['["Oslo",7200000,10800000,1]']);
+  assert.deepEqual(await sortedJsonRows(second, bounded), ['["Oslo",7200000,10800000,1]']);
   await Promise.all([first, second].map((service) => service[Symbol.asyncDispose]()));
 });

@@ -7,7 +7,7 @@ import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { type QueryGraph, queryGraph } from "../../graph/query-graph.ts";
 import { fetchWriterSchemas } from "../../sources/ready-to-write.ts";
 import { columnsOf, type Source } from "../../sources/source.ts";
-import { topicUseOf } from "../../users/authorship.ts";
+import { topicAccessOf } from "../../users/authorship.ts";
 import type { AclLoader, AuthorAuthorizer } from "../../users/user.ts";
 import { needsEncoding } from "../../values/sql-type.ts";
 import { applicationIdOf, groupDelayConfigs } from "./application-id.ts";
@@ -127,7 +127,7 @@ export class RunningQuery {
 
   #refusalBy(judge: AuthorAuthorizer): string | undefined {
     const { author } = this.#query;
-    return author && judge(author, topicUseOf(this.#query, this.target));
+    return author && judge(author, topicAccessOf(this.#query, this.target));
   }
 
   /** What is written has the newest schema of its topic. */

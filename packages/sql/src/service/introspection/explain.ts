@@ -5,7 +5,7 @@ import { findQuery } from "../../catalogue/catalogue.ts";
 import { sourcesOf } from "../../catalogue/new-query.ts";
 import { offsetResetOf } from "../../catalogue/settings.ts";
 import { buildGraph } from "../../graph/build-graph.ts";
-import { processorNamer } from "../../graph/graph-context.ts";
+import { processorNameGenerator } from "../../graph/graph-context.ts";
 import { printStatement } from "../../parser/print-statement.ts";
 import type { Select } from "../../parser/select.ts";
 import type { Explain } from "../../parser/statement.ts";
@@ -13,7 +13,7 @@ import { planPull } from "../../plan/plan-pull.ts";
 import { planSelect } from "../../plan/plan-select.ts";
 import { printSteps } from "../../plan/print-steps.ts";
 import type { Step } from "../../plan/steps.ts";
-import { Refusal } from "../../refusal.ts";
+import { StatementError } from "../../refusal.ts";
 import type { DescribedQuery } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describePlanned, describeQuery } from "./query-info.ts";
@@ -29,7 +29,7 @@ export function explain({ what }: Explain, context: IntrospectionContext): Descr
     const query = queryId === undefined ? undefined : catalogue.queries.get(queryId);
     if (query !== undefined) return describePlanned(query, catalogue);
   }
-  throw new Refusal(what, `${printStatement(what)} has no query, so there is nothing to explain.`);
+  throw new StatementError(what, `${printStatement(what)} has no query, so there is nothing to explain.`);
 }
 
 function explainSelect(select: Select, { state, functions, session }: IntrospectionContext): DescribedQuery {
@@ -56,6 +56,12 @@ function explainSelect(select: Select, { state, functions, session }: Introspect
 
 function topologyOf(step: Step, from: "earliest" | "latest"): string {
   const builder = new Builder();
-  buildGraph(step, { builder, keyFormat: { name: "JSON" }, from: () => from, log: () => {}, nameOf: processorNamer() });
+  buildGraph(step, {
+    builder,
+    keyFormat: { name: "JSON" },
+    from: () => from,
+    log: () => {},
+    nameOf: processorNameGenerator(),
+  });
   return builder.describe();
 }

@@ -1,7 +1,7 @@
 /** Read-only statements: SHOW, DESCRIBE and EXPLAIN. */
 import { findSource } from "../../catalogue/catalogue.ts";
 import type { Explain, Statement } from "../../parser/statement.ts";
-import type { Describe, DescribeOther } from "../../parser/statements/describe.ts";
+import type { Describe, DescribeFunctionOrConnector } from "../../parser/statements/describe.ts";
 import type { Show } from "../../parser/statements/show.ts";
 import type { EntityBody, SourceDescriptions } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
@@ -16,7 +16,7 @@ import { showTopics } from "./show-topics.ts";
 import { showTypes } from "./show-types.ts";
 import { showVariables } from "./show-variables.ts";
 
-export type IntrospectionStatement = Show | Describe | DescribeOther | Explain;
+export type IntrospectionStatement = Show | Describe | DescribeFunctionOrConnector | Explain;
 
 const types: ReadonlySet<string> = new Set<IntrospectionStatement["type"]>([
   "show",

@@ -1,7 +1,7 @@
 /** SHOW CONNECTORS, SHOW CONNECTOR PLUGINS and DESCRIBE CONNECTOR. */
-import type { DescribeOther } from "../../parser/statements/describe.ts";
+import type { DescribeFunctionOrConnector } from "../../parser/statements/describe.ts";
 import type { Show } from "../../parser/statements/show.ts";
-import { Refusal } from "../../refusal.ts";
+import { StatementError } from "../../refusal.ts";
 import { ConnectApi, missingConnectorMessage } from "../connect-api.ts";
 import type { ConnectorDescription, ConnectorPlugins, ConnectorStateInfo, Connectors } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
@@ -42,13 +42,13 @@ export async function showConnectorPlugins(
 }
 
 export async function describeConnector(
-  statement: DescribeOther,
+  statement: DescribeFunctionOrConnector,
   context: IntrospectionContext,
 ): Promise<ConnectorDescription> {
   const { name } = statement.name;
   const api = new ConnectApi(statement, context.sendToConnect);
   const names = await api.names();
-  if (!names.includes(name)) throw new Refusal(statement.name, missingConnectorMessage(name, names));
+  if (!names.includes(name)) throw new StatementError(statement.name, missingConnectorMessage(name, names));
   const { info, status, topics } = await api.describe(name);
   const sources = [...context.state.catalogue.sources.values()].filter(({ topic }) => topics.includes(topic));
   return {

@@ -3,7 +3,7 @@ import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import type { SqlFunction } from "../../functions/sql-function.ts";
 import { nearestName } from "../../parser/nearest-name.ts";
 import type { Name } from "../../parser/tree.ts";
-import { Refusal } from "../../refusal.ts";
+import { StatementError } from "../../refusal.ts";
 import type { FunctionDescription, FunctionNames } from "../entities.ts";
 
 export function showFunctions(functions: FunctionRegistry): FunctionNames {
@@ -22,7 +22,7 @@ export function describeFunction(written: Name, functions: FunctionRegistry): Fu
   if (first === undefined) {
     const nearest = nearestName(name, functions.names());
     const hint = nearest === undefined ? "SHOW FUNCTIONS lists the existing ones." : `Did you mean ${nearest}?`;
-    throw new Refusal(written, `Function ${name} does not exist. ${hint}`);
+    throw new StatementError(written, `Function ${name} does not exist. ${hint}`);
   }
   return {
     "@type": "describe_function",

@@ -15,7 +15,7 @@ import { builtInFunctions } from "../../functions/built-in.ts";
 import { scalar } from "../../functions/sql-function.ts";
 import { parseStatements } from "../../parser/read-statements.ts";
 import type { Statement } from "../../parser/statement.ts";
-import { Refusal } from "../../refusal.ts";
+import { StatementError } from "../../refusal.ts";
 import { TestService } from "../../testing/test-service.ts";
 import { introspect, isIntrospection } from "./introspect.ts";
 import type { IntrospectionContext, QueryStatus } from "./introspection-context.ts";
@@ -91,7 +91,7 @@ async function say(statement: Statement, service: TestService): Promise<string> 
     // The topology is covered by the tests of graphs.
     return result.replaceAll(/(topology: 'Topologies:).*?(,\n +executionPlan)/gs, "$1 …'$2");
   } catch (error) {
-    if (error instanceof Refusal) return error.message;
+    if (error instanceof StatementError) return error.message;
     throw error;
   }
 }

@@ -2,7 +2,7 @@
 import { sleep, type World } from "@samsa/env";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import type { AssertSchema } from "../../parser/statements/assert-existence.ts";
-import { Refusal } from "../../refusal.ts";
+import { StatementError } from "../../refusal.ts";
 import { milliseconds } from "../../values/durations.ts";
 import type { AssertionResult } from "../entities.ts";
 
@@ -17,8 +17,8 @@ export async function assertSchema(
 ): Promise<AssertionResult> {
   const { isNegated, subject: { value: subject } = {}, id, timeout } = statement;
   if (subject === undefined && id === undefined)
-    throw new Refusal(statement, "ASSERT SCHEMA needs a SUBJECT, an ID, or both.");
-  if (registry === undefined) throw new Refusal(statement, "ASSERT SCHEMA needs a schema registry.");
+    throw new StatementError(statement, "ASSERT SCHEMA needs a SUBJECT, an ID, or both.");
+  if (registry === undefined) throw new StatementError(statement, "ASSERT SCHEMA needs a schema registry.");
   const { clock } = world;
   const endMs = clock.monotonicMs() + (timeout === undefined ? defaultTimeoutMs : milliseconds(timeout));
   for (;;) {

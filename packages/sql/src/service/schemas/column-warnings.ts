@@ -1,7 +1,7 @@
 /** Names the columns of a stream or table that do not get everything that its topic has. */
 import type { Type } from "@samsa/values";
 import { operationColumn } from "../../formats/database-format.ts";
-import { isWrapped } from "../../formats/format-of.ts";
+import { hasWrappedColumns } from "../../formats/format-of.ts";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { fieldsOfColumns } from "../../formats/typed/aligned-types.ts";
 import { columnsOf, type Source } from "../../sources/source.ts";
@@ -19,7 +19,7 @@ export async function columnWarnings(
   const columns = columnsOf(source, "value").filter(({ name }) => envelope === undefined || name !== operationColumn);
   const hasFields = valueFormat.schemas !== undefined || envelope !== undefined;
   const hasTimes = valueFormat.name === "JSON" && columns.some(({ type }) => typeText(type).includes("TIME"));
-  if (!(hasFields || hasTimes) || !isWrapped(valueFormat, columns, "value")) return [];
+  if (!(hasFields || hasTimes) || !hasWrappedColumns(valueFormat, columns, "value")) return [];
   const found = await new TopicTypes(topic, await recordsOf(topic), registry).of("value", valueFormat);
   const type = envelope === "DEBEZIUM" ? found?.row : found?.type;
   if (type?.kind !== "struct") return [];

@@ -15,12 +15,12 @@ import type { Statement } from "../../parser/statement.ts";
 import type { CreateSource } from "../../parser/statements/create-source.ts";
 import type { Property, TextRange } from "../../parser/tree.ts";
 import { textOf } from "../../queries/detected-format.ts";
-import { Refusal } from "../../refusal.ts";
+import { StatementError } from "../../refusal.ts";
 import type { Envelope } from "../../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
 import { type SqlType, type StructField, varchar } from "../../values/sql-type.ts";
 import type { SampleRecord } from "./newest-records.ts";
-import { type PartType, TopicTypes } from "./topic-types.ts";
+import { type KeyOrValueType, TopicTypes } from "./topic-types.ts";
 
 export interface InferenceContext {
   readonly catalogue: Catalogue;
@@ -40,7 +40,9 @@ export async function inferSource(statement: Statement, context: InferenceContex
       if (id !== undefined) await context.formats.registry?.fetch(id);
     return statement.query === undefined ? await completed(statement, given, context) : statement;
   } catch (error) {
-    throw error instanceof Refusal || !Error.isError(error) ? error : new Refusal(statement.name, error.message);
+    throw error instanceof StatementError || !Error.isError(error)
+      ? error
+      : new StatementError(statement.name, error.message);
   }
 }
 
@@ -105,7 +107,7 @@ function nothingFound(name: string, topic: string, format: FormatName | undefine
 
 async function envelopeOf(
   { columns }: CreateSource,
-  value: PartType,
+  value: KeyOrValueType,
   types: TopicTypes,
   keyFormat: FormatName | undefined,
 ): Promise<Envelope | undefined> {
@@ -122,7 +124,7 @@ const fieldsOf = (type: Type | undefined) => (type?.kind === "struct" ? type.fie
 
 function valueColumns(
   { kind }: CreateSource,
-  { format, type, row }: PartType,
+  { format, type, row }: KeyOrValueType,
   { isWrapped, valueSchemaId }: SourceProperties,
   envelope: Envelope | undefined,
 ): StructField[] {

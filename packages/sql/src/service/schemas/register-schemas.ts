@@ -3,7 +3,7 @@ import type { SchemaSource } from "@samsa/registry/schemas";
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { StoredSchema } from "@samsa/registry/values";
 import { rowTypeOfEnvelope } from "@samsa/values";
-import { isRegistryFormat, isWrapped, type RecordPart } from "../../formats/format-of.ts";
+import { hasWrappedColumns, isRegistryFormat, type RecordPart } from "../../formats/format-of.ts";
 import { formatOfSchema, schemaTypes } from "../../formats/registry/schema-documents.ts";
 import type { Subject } from "../../formats/registry/subject.ts";
 import type { FormatColumn, FormatSettings, RegistryFormatName } from "../../formats/row-format.ts";
@@ -55,7 +55,7 @@ async function schemaToRegister(own: PartOfSource, { old, isResult }: Registrati
   const latest = await subject.registry.latest(subject.name);
   if (format.schemaId !== undefined) {
     const chosen = await subject.required();
-    if (isResult) await subject.ready(columns, isWrapped(format, columns, part));
+    if (isResult) await subject.ready(columns, hasWrappedColumns(format, columns, part));
     else checkColumns(own, chosen);
     return isResult || latest === undefined ? chosen.source : undefined;
   }
@@ -69,7 +69,7 @@ async function schemaToRegister(own: PartOfSource, { old, isResult }: Registrati
 }
 
 function wholeType({ format, columns, part }: PartOfSource): SqlType {
-  const single = isWrapped(format, columns, part) ? undefined : columns[0]?.type;
+  const single = hasWrappedColumns(format, columns, part) ? undefined : columns[0]?.type;
   return single ?? { kind: "STRUCT", fields: columns };
 }
 
@@ -85,7 +85,7 @@ function schemaOf(own: PartOfSource, latest: StoredSchema | undefined): SchemaSo
     nullable: format.nullable ?? "OPTIONAL",
     // Earlier releases wrote these, and entries are not compatible with them.
     hasOwnMaps: latest !== undefined && /\bmap\s*</.test(latest.source.schema),
-    isNullable: format.name === "JSON_SR" && !isWrapped(format, columns, part),
+    isNullable: format.name === "JSON_SR" && !hasWrappedColumns(format, columns, part),
   });
 }
 
@@ -122,7 +122,7 @@ function checkColumns(own: PartOfSource, stored: StoredSchema): void {
   const type = source.envelope === "DEBEZIUM" && part === "value" ? rowTypeOfEnvelope(whole) : whole;
   if (type === undefined) refuse("It is not Debezium's envelope.");
   else if (type.kind !== "json") {
-    const isStruct = source.envelope === undefined ? isWrapped(format, columns, part) : type.kind === "struct";
+    const isStruct = source.envelope === undefined ? hasWrappedColumns(format, columns, part) : type.kind === "struct";
     if (isStruct && type.kind !== "struct" && !(isJson && type.kind === "map"))
       refuse(
         `It has no fields, so it needs a single column${part === "value" ? " and WRAP_SINGLE_VALUE = FALSE" : ""}.`,

@@ -22,11 +22,11 @@ import { detectDocument, formatOfSchema } from "../../formats/registry/schema-do
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { Subject } from "../../formats/registry/subject.ts";
 import type { FormatName, FormatSettings } from "../../formats/row-format.ts";
-import { lastHeader, originOf } from "../../graph/row-reader.ts";
+import { lastHeader, recordOriginOf } from "../../graph/row-reader.ts";
 import type { SampleRecord } from "./newest-records.ts";
 
 /** The keys or the values of a topic. */
-export interface PartType {
+export interface KeyOrValueType {
   readonly format: FormatName;
   readonly type: AnnotatedType;
   /** The type of the rows, if the values are Debezium's envelopes. */
@@ -63,7 +63,7 @@ export class TopicTypes {
   }
 
   /** Undefined if the part has neither a schema nor JSON. Rejects if its schema is of another format than the given. */
-  async of(part: RecordPart, given: DeclaredFormat): Promise<PartType | undefined> {
+  async of(part: RecordPart, given: DeclaredFormat): Promise<KeyOrValueType | undefined> {
     const { name } = given;
     const ofSchema = name === undefined || isRegistryFormat(name) ? await this.#ofRegistry(part, given) : undefined;
     if (ofSchema !== undefined) return this.#withHeader(part, ofSchema);
@@ -73,11 +73,11 @@ export class TopicTypes {
   async #ofRegistry(
     part: RecordPart,
     given: DeclaredFormat,
-  ): Promise<(DecodedDocument & Pick<PartType, "format">) | undefined> {
+  ): Promise<(DecodedDocument & Pick<KeyOrValueType, "format">) | undefined> {
     const [registry, { newest }, { name, schemaId }] = [this.#registry, this, given];
     if (name === undefined && !registry.isConfigured) return undefined;
     const bytes = newest?.[part] ?? undefined;
-    const document = bytes && (await detectDocument(registry, bytes, originOf(part, newest?.headers ?? [])));
+    const document = bytes && (await detectDocument(registry, bytes, recordOriginOf(part, newest?.headers ?? [])));
     if (name === undefined && newest !== undefined && schemaId === undefined) return document;
     const subjectName = `${this.#topic}-${part}`;
     const stored = await (schemaId === undefined ? registry.latest(subjectName) : registry.fetch(schemaId));
@@ -89,8 +89,8 @@ export class TopicTypes {
 
   #withHeader(
     part: RecordPart,
-    { format, type: schema = text, plain }: DecodedDocument & Pick<PartType, "format">,
-  ): PartType {
+    { format, type: schema = text, plain }: DecodedDocument & Pick<KeyOrValueType, "format">,
+  ): KeyOrValueType {
     const { [part]: own, envelope } = this.header ?? {};
     const row = part === "value" ? (envelope ? own : rowTypeOfOldEnvelope(plain)) : undefined;
     const declared = row === undefined ? own : envelopeType(row);
@@ -98,7 +98,7 @@ export class TopicTypes {
     return { format, type, row: rowTypeOfEnvelope(type), plain };
   }
 
-  #ofJson(part: RecordPart): PartType | undefined {
+  #ofJson(part: RecordPart): KeyOrValueType | undefined {
     const documentOf = jsonDocuments();
     const documents = this.#records.map(({ [part]: bytes }) => {
       try {

@@ -43,7 +43,7 @@ export function isName(letter: string, count: number): boolean {
   return nameLists.has(letter) && (count >= 3 || "EGa".includes(letter));
 }
 
-export function namesOfWidth({ long, short, narrow }: NameList, count: number): readonly string[] {
+export function namesForPatternWidth({ long, short, narrow }: NameList, count: number): readonly string[] {
   if (count === 5) return narrow;
   return count === 4 ? long : short;
 }

@@ -1,5 +1,5 @@
 /** Parses texts according to a pattern, case-insensitively. */
-import { isName, nameLists, namesOfWidth } from "./names.ts";
+import { isName, nameLists, namesForPatternWidth } from "./names.ts";
 import type { FieldPart, PatternPart } from "./read-pattern.ts";
 import { zonesByName } from "./time-zones.ts";
 
@@ -11,7 +11,7 @@ export type FieldParser = (text: string, at: number, fields: Fields) => number |
 
 const digitsMax = 19;
 
-export function readerOf(parts: readonly PatternPart[]): FieldParser {
+export function patternParserOf(parts: readonly PatternPart[]): FieldParser {
   const readers = parts.map((part, index) => {
     if (part.kind === "literal") return literalReader(part.text);
     return part.kind === "optional" ? optionalReader(part.parts) : fieldReader(part, digitsBehind(parts, index));
@@ -35,7 +35,7 @@ function literalReader(literal: string): FieldParser {
 }
 
 function optionalReader(parts: readonly PatternPart[]): FieldParser {
-  const read = readerOf(parts);
+  const read = patternParserOf(parts);
   return (text, at, fields) => {
     const found: Fields = new Map();
     const end = read(text, at, found);
@@ -50,7 +50,7 @@ function fieldReader(part: FieldPart, reserved: number): FieldParser {
   if (of === "zone") return letter === "z" || letter === "V" ? readZone : readOffset;
   const isNamed = isName(letter, count);
   const names = isNamed && count < 5 && "MLEGa".includes(letter) ? nameLists.get(letter) : undefined;
-  if (names !== undefined) return nameReader(letter, namesOfWidth(names, count), names.first);
+  if (names !== undefined) return nameReader(letter, namesForPatternWidth(names, count), names.first);
   if (isNamed || !"yuMLdDHkKhmsSAnN".includes(letter))
     throw new Error(`${letter.repeat(count)} is only supported for formatting, not for parsing.`);
   return letter === "y" || letter === "u" ? yearReader(part, reserved) : numberReader(part, reserved);

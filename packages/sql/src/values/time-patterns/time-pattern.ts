@@ -5,7 +5,7 @@
 import { LocalDate } from "@js-joda/core";
 import { readDate } from "./read-date.ts";
 import { readPattern } from "./read-pattern.ts";
-import { type FieldParser, readerOf } from "./read-text.ts";
+import { type FieldParser, patternParserOf } from "./read-text.ts";
 import { dateOf, timeOf, zoneOf } from "./resolve-fields.ts";
 import { offsetAt, offsetOfLocal, timeZone } from "./time-zones.ts";
 import { formatDateTime } from "./write-text.ts";
@@ -63,7 +63,7 @@ export class TimePattern {
   }
 
   #read(text: string): ReadonlyMap<string, number | string> {
-    this.#reader ??= readerOf(this.#parts);
+    this.#reader ??= patternParserOf(this.#parts);
     const fields = new Map<string, number | string>();
     const end = this.#reader(text, 0, fields);
     if (end !== text.length) throw new Error(`'${text}' does not match the pattern.`);

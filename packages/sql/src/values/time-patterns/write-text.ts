@@ -1,6 +1,6 @@
 /** Formats dates and times with a pattern. */
 import type { LocalDate } from "@js-joda/core";
-import { dayPeriod, isName, nameLists, namesOfWidth } from "./names.ts";
+import { dayPeriod, isName, nameLists, namesForPatternWidth } from "./names.ts";
 import type { FieldPart, PatternPart } from "./read-pattern.ts";
 import { zoneName } from "./time-zones.ts";
 
@@ -39,7 +39,7 @@ function fieldText({ letter, count, of }: FieldPart, { date, ms, zone }: DateTim
 function dateText(letter: string, count: number, date: LocalDate): string {
   const value = dateNumber(letter, date);
   const names = isName(letter, count) ? nameLists.get(letter) : undefined;
-  if (names !== undefined) return namesOfWidth(names, count)[value - names.first] ?? "";
+  if (names !== undefined) return namesForPatternWidth(names, count)[value - names.first] ?? "";
   if ("uyY".includes(letter)) return yearText(value, count);
   return value < 0 ? `-${padded(-value, count)}` : padded(value, count);
 }

@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { bytes, text } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
-import { startApplicationBed } from "../../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../../tools/application-bed.ts";
 import { Builder, run } from "../../index.ts";
 
-const { node, kafka, directory, createTopics } = await startApplicationBed();
+const { node, kafka, directory, createTopics } = await startApplicationFixture();
 
 const value = Buffer.alloc(500_000);
 const count = 220;

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Output } from "./output.ts";
-import { RefusedResults } from "./refused-results.ts";
+import { RejectedOutputRecords } from "./rejected-output-records.ts";
 import { TaskOutput } from "./task-output.ts";
 
 test("a task with much uncommitted output requests a commit before the commit interval ends", async () => {
   const sent = { topic: "out", partition: 0, offset: 0, timestamp: 0 };
   let commits = 0;
   const output = new TaskOutput({ send: async () => sent } as Partial<Output> as Output, [], {
-    refused: new RefusedResults(),
+    refused: new RejectedOutputRecords(),
     handleFailure() {},
     requestCommit: () => void commits++,
   });

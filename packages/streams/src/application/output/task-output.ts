@@ -4,7 +4,7 @@ import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts"
 import { StepError } from "../../runtime/step-error.ts";
 import type { RestoredStore } from "../tasks/store-restorer.ts";
 import type { Output } from "./output.ts";
-import type { RefusedResults } from "./refused-results.ts";
+import type { RejectedOutputRecords } from "./rejected-output-records.ts";
 
 /** After this many bytes a commit is requested early, because records stay in memory until they are acknowledged. */
 const writtenBytesMax = 16 * 1024 * 1024;
@@ -14,7 +14,7 @@ const unflushedBytesMax = 2 * writtenBytesMax;
 const recordOverheadBytes = 100;
 
 export interface TaskOutputOptions {
-  readonly refused: RefusedResults;
+  readonly refused: RejectedOutputRecords;
   /** Throws if the application must end. */
   readonly handleFailure: (error: StepError) => void;
   readonly requestCommit: () => void;

@@ -9,11 +9,11 @@ import { decodeOffsetMetadata, type OffsetMetadata, unknownTimeMs } from "../../
 import type { TopicRecord } from "../../records/topic-record.ts";
 import type { Task } from "../../runtime/task.ts";
 import type { TaskState } from "../../stores/task-state.ts";
-import { offsetText } from "../offset-text.ts";
+import { offsetMetadataText } from "../offset-metadata-text.ts";
 import type { TaskOutput } from "../output/task-output.ts";
 import type { ProcessedOffset } from "../repartition-purge.ts";
 import type { StartOffset, UncommittedProgress } from "../start-offsets.ts";
-import { TableBarrier, type TableBarrierOptions } from "./table-barrier.ts";
+import { RepartitionedTableBarrier, type RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
 
 /** The maximum number of unprocessed records of one partition in the task, and their approximate size in bytes. */
 const queuedMax = 1000;
@@ -30,7 +30,7 @@ export interface ActiveTaskParts {
   /** Called when there may be more to process. */
   readonly wake: () => void;
   /** Undefined if the task waits for no table. */
-  readonly barrier: TableBarrierOptions | undefined;
+  readonly barrier: RepartitionedTableBarrierOptions | undefined;
 }
 
 export class ActiveTask {
@@ -38,7 +38,7 @@ export class ActiveTask {
   readonly #inputs: PartitionState[];
   /** The inputs whose next record waits for something that its types need, or at the barrier. */
   readonly #preparing = new Set<PartitionState>();
-  readonly #barrier: TableBarrier | undefined;
+  readonly #barrier: RepartitionedTableBarrier | undefined;
   #failure: { readonly error: unknown } | undefined;
   /** The committed offset of each topic. */
   readonly #committed = new Map<string, number>();
@@ -50,7 +50,7 @@ export class ActiveTask {
   /** `from` has the starting point of each of the task's topics. */
   constructor(parts: ActiveTaskParts, from: readonly StartOffset[]) {
     this.#parts = parts;
-    this.#barrier = parts.barrier && new TableBarrier(parts.barrier, (topic) => this.#processed(topic));
+    this.#barrier = parts.barrier && new RepartitionedTableBarrier(parts.barrier, (topic) => this.#processed(topic));
     this.isAhead = from.some(({ mustBeCommitted }) => mustBeCommitted);
     this.#inputs = from.map((committed) => {
       if (!committed.mustBeCommitted) this.#committed.set(committed.topic, committed.offset);
@@ -200,7 +200,7 @@ export class ActiveTask {
     for (const [topic, { offset, timeMs }] of done) {
       // A topic that was deleted and created again starts with lower offsets.
       if (offset === this.#committed.get(topic)) continue;
-      const metadata = offsetText({ partitionTimeMs: timeMs, processorTimesMs });
+      const metadata = offsetMetadataText({ partitionTimeMs: timeMs, processorTimesMs });
       offsets.push({ topic, partition: this.#parts.partition, offset, metadata });
     }
     return offsets;

@@ -7,7 +7,7 @@
 import type { Kafka } from "@samsa/client";
 import {
   Deadline,
-  offsetsAt,
+  offsetsForTimestamp,
   type PartitionReader,
   type PartitionState,
   type RawRecord,
@@ -15,7 +15,7 @@ import {
 } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
 
-export interface FollowedPartition {
+export interface TailedPartition {
   readonly topic: string;
   readonly partition: number;
   /** Undefined: start at the first record. */
@@ -32,7 +32,7 @@ export interface FollowedPartition {
   readonly truncated: () => void;
 }
 
-export interface PartitionFollower {
+export interface PartitionTailer {
   /** The offset of the next record to apply. */
   readonly position: number;
   /** The number of records that are not applied yet, according to the broker's last response. */
@@ -48,10 +48,10 @@ const recordsBetweenLooks = 100;
  * How long brokers may be unavailable while a task is being opened. Kafka Streams has the same default
  * (`task.timeout.ms`).
  */
-export const offsetsMsMax = 300_000;
+export const taskOpenTimeoutMs = 300_000;
 const bufferBytes = 8 * 1024 * 1024;
 
-export class PartitionFollowers {
+export class PartitionTailers {
   readonly #kafka: Kafka;
   readonly #logger: Logger;
   readonly #clock: Clock;
@@ -74,7 +74,7 @@ export class PartitionFollowers {
   }
 
   /** Rejects when the signal aborts. */
-  async follow(followed: FollowedPartition, signal?: AbortSignal): Promise<PartitionFollower> {
+  async follow(followed: TailedPartition, signal?: AbortSignal): Promise<PartitionTailer> {
     const { topic, partition } = followed;
     const offset = followed.offset ?? (await this.#startOf(followed, signal));
     const state = this.#reader.add({ topic, partition, offset });
@@ -96,11 +96,11 @@ export class PartitionFollowers {
     this.#reader.close();
   }
 
-  async #startOf({ topic, partition }: FollowedPartition, signal?: AbortSignal): Promise<number> {
-    const deadline = new Deadline(this.#clock, offsetsMsMax, signal);
+  async #startOf({ topic, partition }: TailedPartition, signal?: AbortSignal): Promise<number> {
+    const deadline = new Deadline(this.#clock, taskOpenTimeoutMs, signal);
     const { cluster } = this.#kafka;
     const how = { isReadCommitted: false, deadline };
-    const [found] = await offsetsAt(cluster, [{ topic, partition }], specialTimestamp.earliest, how);
+    const [found] = await offsetsForTimestamp(cluster, [{ topic, partition }], specialTimestamp.earliest, how);
     return found?.offset ?? 0;
   }
 
@@ -146,7 +146,7 @@ export class PartitionFollowers {
   }
 }
 
-/** Lets a follower ask `PartitionFollowers` to restart or remove it. */
+/** Lets a follower ask `PartitionTailers` to restart or remove it. */
 interface FollowerHooks {
   readonly restart: () => void;
   readonly remove: () => void;
@@ -155,8 +155,8 @@ interface FollowerHooks {
   readonly failed: (error: unknown) => void;
 }
 
-class OneFollower implements PartitionFollower {
-  readonly followed: FollowedPartition;
+class OneFollower implements PartitionTailer {
+  readonly followed: TailedPartition;
   readonly #state: PartitionState;
   readonly #hooks: FollowerHooks;
   #position: number;
@@ -166,7 +166,7 @@ class OneFollower implements PartitionFollower {
   #preparing: RawRecord | undefined;
   #waiting: { readonly offset: number; readonly resolve: () => void }[] = [];
 
-  constructor(followed: FollowedPartition, state: PartitionState, hooks: FollowerHooks) {
+  constructor(followed: TailedPartition, state: PartitionState, hooks: FollowerHooks) {
     this.followed = followed;
     this.#state = state;
     this.#hooks = hooks;

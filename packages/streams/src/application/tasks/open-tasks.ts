@@ -15,9 +15,9 @@ import type { Output } from "../output/output.ts";
 import { TaskOutput, type TaskOutputOptions } from "../output/task-output.ts";
 import type { StartOffsets } from "../start-offsets.ts";
 import { ActiveTask } from "./active-task.ts";
-import type { PartitionFollowers } from "./followers.ts";
+import type { PartitionTailers } from "./followers.ts";
+import type { RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
 import { type RestoredStore, StoreRestorer } from "./store-restorer.ts";
-import type { TableBarrierOptions } from "./table-barrier.ts";
 
 /** A smaller difference may come from the senders' clocks. */
 const aheadMsMax = 60 * 60 * 1000;
@@ -31,7 +31,7 @@ export interface TaskOpenerOptions extends TaskOutputOptions {
   readonly output: Output;
   readonly reader: PartitionReader;
   readonly startOffsets: StartOffsets;
-  readonly followers: PartitionFollowers;
+  readonly followers: PartitionTailers;
   readonly globalTables: GlobalTables;
   readonly wake: () => void;
   /** The upper limit for asynchronous calls, because a transaction cannot last longer. */
@@ -106,7 +106,7 @@ export class TaskOpener {
     return this.#stepsOf(assigned).some((step) => step.kind === "processor" && step.stores.includes(store));
   }
 
-  #barrierOf(topics: readonly string[], partition: number): TableBarrierOptions | undefined {
+  #barrierOf(topics: readonly string[], partition: number): RepartitionedTableBarrierOptions | undefined {
     const { kafka, topology, applicationId } = this.#options;
     const tables = new Map<string, string>();
     for (const [name, source] of topology.awaitedTables) {

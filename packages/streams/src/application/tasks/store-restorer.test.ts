@@ -5,16 +5,16 @@ import { text } from "@samsa/client";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import { MemoryState } from "../../stores/memory/memory-storage.ts";
 import type { TaskState } from "../../stores/task-state.ts";
-import type { FollowedPartition, PartitionFollower, PartitionFollowers } from "./followers.ts";
+import type { PartitionTailer, PartitionTailers, TailedPartition } from "./followers.ts";
 import { StoreRestorer } from "./store-restorer.ts";
 
 const definition = keyValueStore({ key: text, value: text });
-const follower: PartitionFollower = { position: 0, lag: 0, reached: async () => {}, close() {} };
+const follower: PartitionTailer = { position: 0, lag: 0, reached: async () => {}, close() {} };
 
-function begin(follow: PartitionFollowers["follow"], state: TaskState, signal: AbortSignal): Promise<StoreRestorer> {
+function begin(follow: PartitionTailers["follow"], state: TaskState, signal: AbortSignal): Promise<StoreRestorer> {
   const stores = ["one", "other"].map((name) => ({ name, definition, changelog: `${name}-changelog` }));
   return StoreRestorer.begin(
-    { follow } as Pick<PartitionFollowers, "follow"> as PartitionFollowers,
+    { follow } as Pick<PartitionTailers, "follow"> as PartitionTailers,
     state,
     stores,
     0,
@@ -24,8 +24,8 @@ function begin(follow: PartitionFollowers["follow"], state: TaskState, signal: A
 
 test("restoring large rows commits the store early", async () => {
   const state = new MemoryState();
-  const followed: FollowedPartition[] = [];
-  const follow = async (each: FollowedPartition): Promise<PartitionFollower> => {
+  const followed: TailedPartition[] = [];
+  const follow = async (each: TailedPartition): Promise<PartitionTailer> => {
     followed.push(each);
     return follower;
   };
@@ -49,7 +49,7 @@ test("restoring large rows commits the store early", async () => {
 test("a task that is revoked while its restore starts leaves no changelog reader running", async () => {
   const taken = new AbortController();
   let open = 0;
-  const follow = async (_followed: FollowedPartition): Promise<PartitionFollower> => {
+  const follow = async (_followed: TailedPartition): Promise<PartitionTailer> => {
     open++;
     taken.abort();
     return { ...follower, close: () => void open-- };

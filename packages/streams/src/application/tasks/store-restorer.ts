@@ -2,11 +2,11 @@
  * Copies the stores of a task from their changelogs: either once, before the task starts, or continuously as a standby.
  */
 import type { Kafka } from "@samsa/client";
-import { Deadline, offsetsAt, specialTimestamp } from "@samsa/client/internals";
+import { Deadline, offsetsForTimestamp, specialTimestamp } from "@samsa/client/internals";
 import type { StoreDefinition } from "../../stores/store-definition.ts";
 import { restoreRow } from "../../stores/store-definition.ts";
 import type { TaskState } from "../../stores/task-state.ts";
-import { type FollowedPartition, offsetsMsMax, type PartitionFollower, type PartitionFollowers } from "./followers.ts";
+import { type PartitionTailer, type PartitionTailers, type TailedPartition, taskOpenTimeoutMs } from "./followers.ts";
 
 export interface RestoredStore {
   readonly name: string;
@@ -23,7 +23,7 @@ const bytesPerCommit = 8 * 1024 * 1024;
 
 export class StoreRestorer {
   readonly #state: TaskState;
-  readonly #followers = new Map<RestoredStore, PartitionFollower>();
+  readonly #followers = new Map<RestoredStore, PartitionTailer>();
   #isClosed = false;
   #recordsToCommit = 0;
   #bytesToCommit = 0;
@@ -35,7 +35,7 @@ export class StoreRestorer {
   }
 
   static async begin(
-    followers: PartitionFollowers,
+    followers: PartitionTailers,
     state: TaskState,
     stores: readonly RestoredStore[],
     partition: number,
@@ -90,8 +90,11 @@ export class StoreRestorer {
   async #reachEnds({ cluster }: Kafka, partition: number, signal: AbortSignal): Promise<void> {
     if (this.#followers.size === 0) return;
     const topics = Array.from(this.#followers.keys(), ({ changelog }) => ({ topic: changelog, partition }));
-    const deadline = new Deadline(cluster.world.clock, offsetsMsMax, signal);
-    const ends = await offsetsAt(cluster, topics, specialTimestamp.latest, { isReadCommitted: false, deadline });
+    const deadline = new Deadline(cluster.world.clock, taskOpenTimeoutMs, signal);
+    const ends = await offsetsForTimestamp(cluster, topics, specialTimestamp.latest, {
+      isReadCommitted: false,
+      deadline,
+    });
     const endOf = new Map(ends.map(({ topic, offset }) => [topic, offset]));
     await Promise.all(
       Array.from(this.#followers, ([{ changelog }, follower]) => follower.reached(endOf.get(changelog) ?? 0)),
@@ -99,14 +102,14 @@ export class StoreRestorer {
   }
 
   #follow(
-    followers: PartitionFollowers,
+    followers: PartitionTailers,
     { name, definition, changelog }: RestoredStore,
     partition: number,
     signal: AbortSignal,
-  ): Promise<PartitionFollower> {
+  ): Promise<PartitionTailer> {
     const rows = this.#state.openRows(name, definition);
     const restore = definition.restore ?? restoreRow;
-    const followed: FollowedPartition = {
+    const followed: TailedPartition = {
       topic: changelog,
       partition,
       offset: this.#state.positionOf(name),

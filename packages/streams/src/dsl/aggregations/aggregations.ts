@@ -1,6 +1,13 @@
 /** Aggregates the records of each key, or of each window of a key. `RowKey` is the type of the result's keys. */
 import { int64, type ValueType } from "@samsa/client";
-import { type Aggregation, type Aggregator, adding, aggregate, counting, reducing } from "../../operators/aggregate.ts";
+import {
+  type Aggregation,
+  type Aggregator,
+  aggregate,
+  countAggregator,
+  customAggregator,
+  reduceAggregator,
+} from "../../operators/aggregate.ts";
 import { materializedRows } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
@@ -38,12 +45,12 @@ export class Aggregations<Key, Value, RowKey> {
   }
 
   count(options: Materialized<Key, number> = {}): Table<RowKey, number> {
-    return this.#total("KSTREAM-AGGREGATE-", counting, options, int64);
+    return this.#total("KSTREAM-AGGREGATE-", countAggregator, options, int64);
   }
 
   /** Combines the values of each key. The first value is the initial total. */
   reduce(combine: (total: Value, value: Value) => Value, options: Materialized<Key, Value> = {}): Table<RowKey, Value> {
-    return this.#total("KSTREAM-REDUCE-", reducing(combine), options, this.#group.step.value);
+    return this.#total("KSTREAM-REDUCE-", reduceAggregator(combine), options, this.#group.step.value);
   }
 
   aggregate<Total>(
@@ -51,7 +58,7 @@ export class Aggregations<Key, Value, RowKey> {
     add: (total: Total, value: Value, key: Key) => Total,
     options: Materialized<Key, Total> = {},
   ): Table<RowKey, Total> {
-    return this.#total("KSTREAM-AGGREGATE-", adding(initial, add), options, undefined);
+    return this.#total("KSTREAM-AGGREGATE-", customAggregator(initial, add), options, undefined);
   }
 
   #total<Total>(

@@ -5,14 +5,14 @@
 import { KafkaError } from "@samsa/client";
 import { synchronous } from "../../checks/synchronous.ts";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
-import { type Aggregation, adding } from "../../operators/aggregate.ts";
+import { type Aggregation, customAggregator } from "../../operators/aggregate.ts";
 import type { SessionWindows } from "../../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../../operators/sliding-aggregate.ts";
 import { passThrough } from "../../operators/stateless.ts";
 import type { TimeWindows } from "../../operators/window-aggregate.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import type { Windowed } from "../../stores/window-store.ts";
-import { completeTypes, type Materialized } from "../options.ts";
+import { type Materialized, withDefaultTypes } from "../options.ts";
 import { addRepartition, nameRepartition } from "../repartition.ts";
 import { Table } from "../table.ts";
 import { keyedAggregation } from "./aggregations.ts";
@@ -95,11 +95,11 @@ export class Cogrouped<Key, Total> {
     const { names } = this.#topology;
     const store = options.store ?? names.store("COGROUPKSTREAM-AGGREGATE-");
     const known = { key: options.key ?? this.#parts[0]?.step.key, value: options.value };
-    const types = completeTypes(known, `the store ${store}`, this.#topology);
+    const types = withDefaultTypes(known, `the store ${store}`, this.#topology);
     const parents = this.#parts.map(({ step }) => (step.hasNewKey ? this.#repartitioned(step, store) : step.name));
     const suffixed = (suffix: string): string | undefined => options.name && `${options.name}-cogroup-${suffix}`;
     const steps = this.#parts.map(({ add }, index) => ({
-      ...totalsBy({ ...adding(initial, add), store }, types),
+      ...totalsBy({ ...customAggregator(initial, add), store }, types),
       name: names.step("COGROUPKSTREAM-AGGREGATE-", suffixed(`agg-${index}`)),
     }));
     const name = names.step("COGROUPKSTREAM-MERGE-", suffixed("merge"));
@@ -141,7 +141,7 @@ export class Cogrouped<Key, Total> {
       this.#topology,
       step.name,
       repartition,
-      completeTypes(step, `the topic ${repartition.topic}`, this.#topology),
+      withDefaultTypes(step, `the topic ${repartition.topic}`, this.#topology),
     );
     this.#sources.set(step, repartition.source);
     return repartition.source;

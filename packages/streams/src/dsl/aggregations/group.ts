@@ -5,7 +5,7 @@ import type { CreateOperator } from "../../operators/operator.ts";
 import type { TableRows } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import type { StoreDefinition } from "../../stores/store-definition.ts";
-import { completeTypes, type KnownTypes, type Materialized } from "../options.ts";
+import { type KnownTypes, type Materialized, withDefaultTypes } from "../options.ts";
 import { addRepartition, nameRepartition } from "../repartition.ts";
 import { Table } from "../table.ts";
 
@@ -48,7 +48,7 @@ export class StreamGrouping<Key, Value> {
     const store = options.store ?? this.#topology.names.store(prefix);
     const name = this.#topology.names.step(prefix, options.name);
     const known = { key: options.key ?? this.step.key, value: options.value ?? valueType };
-    const types = completeTypes(known, `the store ${store}`, this.#topology);
+    const types = withDefaultTypes(known, `the store ${store}`, this.#topology);
     const { operator, storeDefinition, rowKey, rows, graceMs } = stepOf(store, types);
     const parent = this.step.hasNewKey ? this.#repartitioned(store) : this.step.name;
     this.#topology.addStore(store, storeDefinition, options);
@@ -67,7 +67,7 @@ export class StreamGrouping<Key, Value> {
     const { name, repartitionName } = this.step;
     const repartition = nameRepartition(this.#topology, repartitionName ?? store);
     if (this.#sharedSource !== undefined) return this.#sharedSource;
-    const types = completeTypes(this.step, `the topic ${repartition.topic}`, this.#topology);
+    const types = withDefaultTypes(this.step, `the topic ${repartition.topic}`, this.#topology);
     addRepartition(this.#topology, name, repartition, types);
     if (repartitionName !== undefined) this.#sharedSource = repartition.source;
     return repartition.source;

@@ -1,13 +1,13 @@
 /** The rows of a table, grouped by a new key, to be aggregated. When a row changes, its old value is subtracted. */
 import { int64, type ValueType } from "@samsa/client";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
-import { adding, counting, reducing } from "../../operators/aggregate.ts";
+import { countAggregator, customAggregator, reduceAggregator } from "../../operators/aggregate.ts";
 import { type TableAggregation, tableAggregate } from "../../operators/tables/table-aggregate.ts";
 import { materializedRows } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import { changeValueType } from "../changed-type.ts";
-import { completeTypes, type Materialized } from "../options.ts";
+import { type Materialized, withDefaultTypes } from "../options.ts";
 import { Table } from "../table.ts";
 
 export interface GroupedTableStep<Key, Value> extends RecordTypes<Key, Value> {
@@ -30,7 +30,7 @@ export class GroupedTable<Key, Value> {
 
   count(options: Materialized<Key, number> = {}): Table<Key, number> {
     const subtract = (count: number): number => count - 1;
-    return this.#total("KTABLE-AGGREGATE-", { ...counting, subtract }, options, int64);
+    return this.#total("KTABLE-AGGREGATE-", { ...countAggregator, subtract }, options, int64);
   }
 
   /** Combines the values of each group. The first value is the initial total. */
@@ -39,7 +39,7 @@ export class GroupedTable<Key, Value> {
     subtract: (total: Value, value: Value) => Value,
     options: Materialized<Key, Value> = {},
   ): Table<Key, Value> {
-    return this.#total("KTABLE-REDUCE-", { ...reducing(add), subtract }, options, this.#step.value);
+    return this.#total("KTABLE-REDUCE-", { ...reduceAggregator(add), subtract }, options, this.#step.value);
   }
 
   aggregate<Total>(
@@ -48,7 +48,7 @@ export class GroupedTable<Key, Value> {
     subtract: (total: Total, value: Value, key: Key) => Total,
     options: Materialized<Key, Total> = {},
   ): Table<Key, Total> {
-    return this.#total("KTABLE-AGGREGATE-", { ...adding(initial, add), subtract }, options, undefined);
+    return this.#total("KTABLE-AGGREGATE-", { ...customAggregator(initial, add), subtract }, options, undefined);
   }
 
   #total<Total>(
@@ -60,7 +60,7 @@ export class GroupedTable<Key, Value> {
     // Kafka Streams uses this name for reduce too.
     const store = options.store ?? this.#topology.names.store("KTABLE-AGGREGATE-");
     const known = { key: options.key ?? this.#step.key, value: options.value ?? valueType };
-    const types = completeTypes(known, `the store ${store}`, this.#topology);
+    const types = withDefaultTypes(known, `the store ${store}`, this.#topology);
     const parent = this.#regrouped(store, options.name);
     const name = this.#topology.names.step(prefix, options.name);
     this.#topology.addStore(store, keyValueStore(types), options);

@@ -3,7 +3,7 @@
  */
 import { int64, type ValueType } from "@samsa/client";
 import { synchronous } from "../../checks/synchronous.ts";
-import { adding, counting, reducing } from "../../operators/aggregate.ts";
+import { countAggregator, customAggregator, reduceAggregator } from "../../operators/aggregate.ts";
 import type { SessionAggregation } from "../../operators/session-aggregate.ts";
 import type { Windowed } from "../../stores/window-store.ts";
 import type { Materialized } from "../options.ts";
@@ -23,7 +23,7 @@ export class SessionAggregations<Key, Value> {
 
   count(options: Materialized<Key, number> = {}): Table<Windowed<Key>, number> {
     const merge = (count: number | null, next: number): number => (count ?? 0) + next;
-    return this.#total("KSTREAM-AGGREGATE-", { ...counting, merge }, options, int64);
+    return this.#total("KSTREAM-AGGREGATE-", { ...countAggregator, merge }, options, int64);
   }
 
   /** Combines the values of each session. The first value is the initial total. */
@@ -31,7 +31,7 @@ export class SessionAggregations<Key, Value> {
     combine: (total: Value, value: Value) => Value,
     options: Materialized<Key, Value> = {},
   ): Table<Windowed<Key>, Value> {
-    const { initial, add } = reducing(combine);
+    const { initial, add } = reduceAggregator(combine);
     const merge = (total: Value | null, next: Value, key: Key): Value => add(total, next, key);
     return this.#total("KSTREAM-REDUCE-", { initial, add, merge }, options, this.#group.step.value);
   }
@@ -45,7 +45,7 @@ export class SessionAggregations<Key, Value> {
   ): Table<Windowed<Key>, Total> {
     const merging = (total: Total | null, next: Total, key: Key): Total =>
       synchronous(merge(total ?? initial(), next, key));
-    return this.#total("KSTREAM-AGGREGATE-", { ...adding(initial, add), merge: merging }, options, undefined);
+    return this.#total("KSTREAM-AGGREGATE-", { ...customAggregator(initial, add), merge: merging }, options, undefined);
   }
 
   #total<Total>(

@@ -7,7 +7,7 @@ import { endOfTimeMs, type TimeWindows, windowAggregate } from "../../operators/
 import type { Emit } from "../../operators/window-output.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { type Windowed, windowStore } from "../../stores/window-store.ts";
-import { sessionWindowed, timeWindowed, timeWindowedInStore } from "../windowed-types.ts";
+import { sessionWindowed, timeWindowed, windowStoreKeyType } from "../windowed-types.ts";
 import type { AggregationStrategy } from "./aggregations.ts";
 import type { AggregationStep } from "./group.ts";
 
@@ -35,7 +35,7 @@ export function windowedAggregation<Key, Value>(
   const keptMs = isUnlimited ? endOfTimeMs : checkRetention(retentionMs, neededMs);
   return (aggregation, types) => {
     const { store } = aggregation;
-    const key = timeWindowedInStore(types.key, sizeMs);
+    const key = windowStoreKeyType(types.key, sizeMs);
     return {
       operator:
         "sizeMs" in windows

@@ -11,9 +11,9 @@ import {
   storeSubscriptions,
   subscribe,
 } from "../../operators/joins/foreign-key-join.ts";
-import { encoded } from "../../records/record-bytes.ts";
+import { serializeOrThrow } from "../../records/record-bytes.ts";
 import { type RowSubscription, subscriptionStore, subscriptionType } from "../../stores/joins/subscription-store.ts";
-import { completeTypes, type Materialized } from "../options.ts";
+import { type Materialized, withDefaultTypes } from "../options.ts";
 import type { TableStep } from "../table.ts";
 import { addTableSource } from "../table-source.ts";
 import { partitionWithoutWindow } from "../windowed-types.ts";
@@ -35,11 +35,11 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   const named = (prefix: StepPrefix, ending: string): string =>
     names.step(prefix, given === undefined ? undefined : given + ending);
   const isLeft = kind === "left";
-  const own = completeTypes(left, "the left table of a foreign-key join", topology);
-  const foreign = completeTypes(right, "the right table of a foreign-key join", topology);
-  const valueBytes = (row: Value): Buffer => encoded(own.value, row);
+  const own = withDefaultTypes(left, "the left table of a foreign-key join", topology);
+  const foreign = withDefaultTypes(right, "the right table of a foreign-key join", topology);
+  const valueBytes = (row: Value): Buffer => serializeOrThrow(own.value, row);
   const isSameKey = (one: ForeignKey, other: ForeignKey): boolean =>
-    encoded(foreign.key, one).equals(encoded(foreign.key, other));
+    serializeOrThrow(foreign.key, one).equals(serializeOrThrow(foreign.key, other));
   right.enableSendingOldValues(true);
   left.enableSendingOldValues(true);
 
@@ -101,7 +101,10 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
 function responseType<Other>(type: ValueType<Other>): ValueType<ForeignKeyResponse<Other>> {
   return {
     encode: ({ hash, foreignValue }) =>
-      encodeSubscriptionResponse({ hash, foreignValue: foreignValue === null ? null : encoded(type, foreignValue) }),
+      encodeSubscriptionResponse({
+        hash,
+        foreignValue: foreignValue === null ? null : serializeOrThrow(type, foreignValue),
+      }),
     decode(bytes) {
       const { hash, foreignValue } = decodeSubscriptionResponse(bytes);
       return { hash, foreignValue: foreignValue === null ? null : type.decode(foreignValue), primaryPartition: null };

@@ -7,8 +7,8 @@ import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import { streamSelfJoin } from "../../operators/joins/stream-self-join.ts";
 import {
   type JoinWindows,
+  joinWindowWriter,
   type StreamJoinSide,
-  storeForJoin,
   streamStreamJoin,
 } from "../../operators/joins/stream-stream-join.ts";
 import { passThrough } from "../../operators/stateless.ts";
@@ -57,7 +57,7 @@ export function addStreamJoin<Key, Left, Right, Result>(
   const retentionMs = windows.beforeMs + windows.afterMs + windows.graceMs;
   topology.meet(merge, left.name, right.name);
   topology.addStore(leftStore, joinWindowStore({ ...left, retentionMs }), options);
-  topology.addProcessor(leftKeeper, [left.name], storeForJoin(leftStore), leftStore);
+  topology.addProcessor(leftKeeper, [left.name], joinWindowWriter(leftStore), leftStore);
   if (topology.hasSingleStoreSelfJoins && topology.isSameStep(left.name, right.name)) {
     // Both sides of a self-join have the same type.
     const own = joiner as unknown as (one: Left, other: Left, key: Key) => Result;
@@ -68,7 +68,7 @@ export function addStreamJoin<Key, Left, Right, Result>(
     return merge;
   }
   topology.addStore(rightStore, joinWindowStore({ ...right, retentionMs }), options);
-  topology.addProcessor(rightKeeper, [right.name], storeForJoin(rightStore), rightStore);
+  topology.addProcessor(rightKeeper, [right.name], joinWindowWriter(rightStore), rightStore);
   const unmatched = kind === "inner" || options.graceMs === undefined ? [] : [names.unmatched];
   for (const store of unmatched)
     topology.addStore(store, unmatchedStore(left.key, { left: left.value, right: right.value }), options);

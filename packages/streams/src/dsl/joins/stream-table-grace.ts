@@ -4,7 +4,7 @@ import { checkWholeNumbers } from "../../checks/whole-numbers.ts";
 import type { StoreSettings, TopologyBuilder } from "../../graph/topology-builder.ts";
 import type { JoinGracePeriod } from "../../operators/joins/stream-table-join.ts";
 import { graceBuffer } from "../../stores/joins/grace-buffer.ts";
-import { completeTypes, type KnownTypes, type Typed } from "../options.ts";
+import { type KnownTypes, type Typed, withDefaultTypes } from "../options.ts";
 import type { TableStep } from "../table.ts";
 
 export interface TableJoinOptions<Key, Result> extends Typed<Key, Result>, StoreSettings {
@@ -32,6 +32,6 @@ export function addJoinGraceBuffer<Key, Value>(
       `${name} cannot wait for late updates of ${table.name}, which keeps no versions: give it { historyMs }`,
     );
   const store = `${name}-Buffer`;
-  topology.addStore(store, graceBuffer(completeTypes(types, `the store ${store}`, topology)), options);
+  topology.addStore(store, graceBuffer(withDefaultTypes(types, `the store ${store}`, topology)), options);
   return { store, graceMs };
 }

@@ -3,7 +3,7 @@ import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import { type JoinSide, joinedRows, mergeJoined, tableTableJoin } from "../../operators/joins/table-table-join.ts";
 import { materializedRows } from "../../operators/tables/table-rows.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
-import { completeTypes, type Materialized } from "../options.ts";
+import { type Materialized, withDefaultTypes } from "../options.ts";
 import type { TableStep } from "../table.ts";
 
 /** Which tables must have a row for there to be a result. */
@@ -34,7 +34,7 @@ export function addTableJoin<Key, Left, Right, Result>(
   };
   const old = { isSent: false };
   if (store !== undefined)
-    topology.addStore(store, keyValueStore(completeTypes({ key, value }, `the store ${store}`, topology)), options);
+    topology.addStore(store, keyValueStore(withDefaultTypes({ key, value }, `the store ${store}`, topology)), options);
   topology.addProcessor(leftName, [left.name], tableTableJoin(leftSide, rightRows, old), ...rightRows.stores);
   topology.addProcessor(rightName, [right.name], tableTableJoin(rightSide, leftRows, old), ...leftRows.stores);
   topology.addProcessor(name, [leftName, rightName], mergeJoined(store), ...(store === undefined ? [] : [store]));

@@ -1,6 +1,6 @@
 /** Joins a stream with itself, with one store instead of two, because both sides have the same records. */
 import type { JoinWindowStore } from "../../stores/joins/join-window-store.ts";
-import { ObservedTime } from "../observed-time.ts";
+import { ObservedStreamTime } from "../observed-stream-time.ts";
 import type { CreateOperator } from "../operator.ts";
 import type { JoinWindows } from "./stream-stream-join.ts";
 
@@ -20,7 +20,7 @@ export function streamSelfJoin<Key, Value, Result>({
   return (context) => {
     const { forward, skip, store } = context;
     const records = store<JoinWindowStore<Key, Value>>(storeName);
-    const observed = new ObservedTime(context, storeName);
+    const observed = new ObservedStreamTime(context, storeName);
     return {
       process(record) {
         const { key, value, timestamp: time } = record;

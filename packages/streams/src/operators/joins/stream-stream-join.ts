@@ -6,7 +6,7 @@ import type { JoinSide } from "../../formats/index.ts";
 import type { StreamRecord } from "../../records/stream-record.ts";
 import type { JoinWindowStore } from "../../stores/joins/join-window-store.ts";
 import type { UnmatchedKey, UnmatchedStore } from "../../stores/joins/unmatched-store.ts";
-import { ObservedTime } from "../observed-time.ts";
+import { ObservedStreamTime } from "../observed-stream-time.ts";
 import type { CreateOperator, Operator, OperatorContext } from "../operator.ts";
 
 /** How much earlier and later a record of the right stream may be than one of the left. */
@@ -30,11 +30,11 @@ export interface StreamJoinSide<Key, Own, Other, Result> {
 }
 
 /** Forwards each record before storing it, so that in a self-join a record is joined with itself only once. */
-export function storeForJoin<Key, Value>(storeName: string): CreateOperator<Key | null, Value | null> {
+export function joinWindowWriter<Key, Value>(storeName: string): CreateOperator<Key | null, Value | null> {
   return (context) => {
     const { forward, store } = context;
     const records = store<JoinWindowStore<Key, Value>>(storeName);
-    const observed = new ObservedTime(context, storeName);
+    const observed = new ObservedStreamTime(context, storeName);
     return {
       start() {
         records.latestMs = observed.latestMs;
@@ -62,7 +62,7 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
   readonly #others: JoinWindowStore<Key, Other>;
   readonly #unmatched: UnmatchedStore<Key, Own | Other> | undefined;
   /** Shared by both sides. */
-  readonly #observed: ObservedTime | undefined;
+  readonly #observed: ObservedStreamTime | undefined;
   /** How much earlier a record of the other side may be; `#afterMs` is how much later. */
   readonly #beforeMs: number;
   readonly #afterMs: number;
@@ -73,7 +73,7 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
     this.#context = context;
     this.#others = context.store(side.others);
     this.#unmatched = side.unmatched === undefined ? undefined : context.store(side.unmatched);
-    this.#observed = side.unmatched === undefined ? undefined : new ObservedTime(context, side.unmatched);
+    this.#observed = side.unmatched === undefined ? undefined : new ObservedStreamTime(context, side.unmatched);
     [this.#beforeMs, this.#afterMs] = side.side === "left" ? [beforeMs, afterMs] : [afterMs, beforeMs];
   }
 

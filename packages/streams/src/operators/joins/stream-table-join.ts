@@ -5,7 +5,7 @@
 import { synchronous } from "../../checks/synchronous.ts";
 import type { StreamRecord } from "../../records/stream-record.ts";
 import type { GraceBuffer, GraceBufferRecord } from "../../stores/joins/grace-buffer.ts";
-import { ObservedTime } from "../observed-time.ts";
+import { ObservedStreamTime } from "../observed-stream-time.ts";
 import type { CreateOperator, Origin } from "../operator.ts";
 import type { TableRows } from "../tables/table-rows.ts";
 
@@ -37,7 +37,7 @@ export function streamTableJoin<Key, Value, RowKey, Row, Result>({
   return (context) => {
     const find = rows.open(context);
     const held = waiting && context.store<GraceBuffer<Key, Value>>(waiting.store);
-    const observed = waiting && new ObservedTime(context, waiting.store);
+    const observed = waiting && new ObservedStreamTime(context, waiting.store);
 
     /** Returns null if there is no result. */
     function joined(record: StreamRecord<Key, Value>, rowKey: RowKey | null): StreamRecord<Key, Result> | null {

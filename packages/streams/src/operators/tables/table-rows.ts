@@ -5,14 +5,14 @@ import type { Windowed, WindowStore } from "../../stores/window-store.ts";
 import type { OperatorContext } from "../operator.ts";
 
 /** `asOfMs` selects the version at that time, if the table keeps versions. */
-export type FindRow<Key, Value> = (key: Key, asOfMs?: number) => ValueAndTimestamp<Value> | null;
+export type RowLookup<Key, Value> = (key: Key, asOfMs?: number) => ValueAndTimestamp<Value> | null;
 
 export interface TableRows<Key, Value> {
   /** The stores that a step needs for the lookup. */
   readonly stores: readonly string[];
   /** The store with exactly these rows, if there is one. */
   readonly view?: string;
-  readonly open: (context: OperatorContext) => FindRow<Key, Value>;
+  readonly open: (context: OperatorContext) => RowLookup<Key, Value>;
 }
 
 export function materializedRows<Key, Value>(storeName: string): TableRows<Key, Value> {

@@ -14,8 +14,8 @@ import {
 } from "../../formats/index.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../key-value-store.ts";
-import { StoreBytes } from "../store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
+import { StoreSerde } from "../store-serde.ts";
 
 export interface GraceBufferRecord<Key, Value> {
   readonly key: Key;
@@ -35,7 +35,7 @@ interface NextRecord {
 }
 
 export class GraceBuffer<Key, Value> {
-  readonly #bytes: StoreBytes<Key, Value>;
+  readonly #bytes: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
   #sequence = 0;
   /** The first keys in order, up to `#nextEnd`, because scanning the rows for each record is slow. */
@@ -44,7 +44,7 @@ export class GraceBuffer<Key, Value> {
   #nextEnd: Buffer | undefined = encodeGraceBufferKey({ timestamp: 0, key: noKey, sequence: 0 });
 
   constructor(types: RecordTypes<Key, Value>, context: StoreContext) {
-    this.#bytes = new StoreBytes(types, context.name);
+    this.#bytes = new StoreSerde(types, context.name);
     this.#context = context;
   }
 

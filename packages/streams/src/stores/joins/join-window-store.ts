@@ -6,14 +6,14 @@
  */
 import type { ValueType } from "@samsa/client";
 import { decodeWindowStoreKey, encodeWindowStoreKey } from "../../formats/index.ts";
-import { encoded } from "../../records/record-bytes.ts";
+import { serializeOrThrow } from "../../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../key-value-store.ts";
-import { StoreBytes } from "../store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
+import { StoreSerde } from "../store-serde.ts";
 
 /** The key as in the changelog. */
-export interface NumberedKey<Key> {
+export interface SequencedKey<Key> {
   readonly key: Key;
   readonly timestamp: number;
   readonly sequence: number;
@@ -31,14 +31,14 @@ export class JoinWindowStore<Key, Value> {
   /** The highest timestamp so far. */
   latestMs = -1;
   readonly #types: JoinWindowTypes<Key, Value>;
-  readonly #bytes: StoreBytes<Key, Value>;
+  readonly #bytes: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
   #sequence = 0;
   #sweptMs = 0;
 
   constructor(types: JoinWindowTypes<Key, Value>, context: StoreContext) {
     this.#types = types;
-    this.#bytes = new StoreBytes(types, context.name);
+    this.#bytes = new StoreSerde(types, context.name);
     this.#context = context;
   }
 
@@ -92,7 +92,7 @@ export class JoinWindowStore<Key, Value> {
 
 export function joinWindowStore<Key, Value>(
   types: JoinWindowTypes<Key, Value>,
-): StoreDefinition<NumberedKey<Key>, Value, JoinWindowStore<Key, Value>> {
+): StoreDefinition<SequencedKey<Key>, Value, JoinWindowStore<Key, Value>> {
   return {
     key: numberedKey(types.key),
     value: types.value,
@@ -103,10 +103,10 @@ export function joinWindowStore<Key, Value>(
   };
 }
 
-function numberedKey<Key>(type: ValueType<Key>): ValueType<NumberedKey<Key>> {
+function numberedKey<Key>(type: ValueType<Key>): ValueType<SequencedKey<Key>> {
   return {
     encode: ({ key, timestamp: startMs, sequence }) =>
-      encodeWindowStoreKey({ key: encoded(type, key), startMs, sequence }),
+      encodeWindowStoreKey({ key: serializeOrThrow(type, key), startMs, sequence }),
     decode(bytes) {
       const { key, startMs: timestamp, sequence } = decodeWindowStoreKey(bytes);
       return { key: type.decode(key), timestamp, sequence };

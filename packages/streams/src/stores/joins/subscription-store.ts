@@ -8,10 +8,10 @@ import {
   type Subscription,
   subscriptionKeyPrefix,
 } from "../../formats/index.ts";
-import { encoded, toBytes } from "../../records/record-bytes.ts";
+import { serializeOrThrow, toBytes } from "../../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
-import { StoreBytes } from "../store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
+import { StoreSerde } from "../store-serde.ts";
 
 /** The subscription of one left row. */
 export interface RowSubscription<Key> extends Omit<Subscription, "primaryKey"> {
@@ -28,12 +28,12 @@ type StoredTypes<ForeignKey, Key> = RecordTypes<ForeignAndPrimaryKey<ForeignKey,
 const lengthBytes = 4;
 
 export class SubscriptionStore<ForeignKey, Key> {
-  readonly #bytes: StoreBytes<ForeignAndPrimaryKey<ForeignKey, Key>, RowSubscription<Key>>;
+  readonly #bytes: StoreSerde<ForeignAndPrimaryKey<ForeignKey, Key>, RowSubscription<Key>>;
   readonly #foreignKey: ValueType<ForeignKey>;
   readonly #context: StoreContext;
 
   constructor(types: StoredTypes<ForeignKey, Key>, foreignKey: ValueType<ForeignKey>, context: StoreContext) {
-    this.#bytes = new StoreBytes(types, context.name);
+    this.#bytes = new StoreSerde(types, context.name);
     this.#foreignKey = foreignKey;
     this.#context = context;
   }
@@ -78,7 +78,7 @@ function keyBehind(prefix: Buffer): Buffer {
 
 export function subscriptionType<Key>(keyType: ValueType<Key>): ValueType<RowSubscription<Key>> {
   return {
-    encode: (value) => encodeSubscription({ ...value, primaryKey: encoded(keyType, value.primaryKey) }),
+    encode: (value) => encodeSubscription({ ...value, primaryKey: serializeOrThrow(keyType, value.primaryKey) }),
     decode(bytes) {
       const value = decodeSubscription(bytes);
       return { ...value, primaryKey: keyType.decode(value.primaryKey) };
@@ -94,8 +94,8 @@ export function subscriptionStore<ForeignKey, Key>(
     key: {
       encode: ({ foreignKey, primaryKey }) =>
         encodeSubscriptionKey({
-          foreignKey: encoded(foreignKeyType, foreignKey),
-          primaryKey: encoded(keyType, primaryKey),
+          foreignKey: serializeOrThrow(foreignKeyType, foreignKey),
+          primaryKey: serializeOrThrow(keyType, primaryKey),
         }),
       decode(bytes) {
         const { foreignKey, primaryKey } = decodeSubscriptionKey(bytes);

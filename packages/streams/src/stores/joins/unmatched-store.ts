@@ -10,10 +10,10 @@ import {
   encodeJoinBufferValues,
   type JoinSide,
 } from "../../formats/index.ts";
-import { encoded } from "../../records/record-bytes.ts";
+import { serializeOrThrow } from "../../records/record-bytes.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
-import { StoreBytes } from "../store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
+import { StoreSerde } from "../store-serde.ts";
 
 export interface UnmatchedKey<Key> {
   readonly timestamp: number;
@@ -40,11 +40,11 @@ export class UnmatchedStore<Key, Value> {
   earliestMs: number = Number.NEGATIVE_INFINITY;
   /** The clock time of the next check for expired records. */
   nextLookMs = 0;
-  readonly #bytes: StoreBytes<UnmatchedKey<Key>, readonly UnmatchedValue<Value>[]>;
+  readonly #bytes: StoreSerde<UnmatchedKey<Key>, readonly UnmatchedValue<Value>[]>;
   readonly #context: StoreContext;
 
   constructor(types: StoredTypes<Key, Value>, context: StoreContext) {
-    this.#bytes = new StoreBytes(types, context.name);
+    this.#bytes = new StoreSerde(types, context.name);
     this.#context = context;
   }
 
@@ -96,7 +96,7 @@ export function unmatchedStore<Key, Left, Right>(
 ): StoreDefinition<UnmatchedKey<Key>, readonly UnmatchedValue<Left | Right>[], UnmatchedStore<Key, Left | Right>> {
   const types: StoredTypes<Key, Left | Right> = {
     key: {
-      encode: (at) => encodeJoinBufferKey({ ...at, key: encoded(key, at.key) }),
+      encode: (at) => encodeJoinBufferKey({ ...at, key: serializeOrThrow(key, at.key) }),
       decode(bytes) {
         const at = decodeJoinBufferKey(bytes);
         return { ...at, key: key.decode(at.key) };
@@ -105,7 +105,10 @@ export function unmatchedStore<Key, Left, Right>(
     value: {
       encode: (list) =>
         encodeJoinBufferValues(
-          list.map(({ side, value }) => ({ side, value: encoded(values[side] as ValueType<Left | Right>, value) })),
+          list.map(({ side, value }) => ({
+            side,
+            value: serializeOrThrow(values[side] as ValueType<Left | Right>, value),
+          })),
         ),
       decode: (bytes) =>
         decodeJoinBufferValues(bytes).map(({ side, value }) => ({ side, value: values[side].decode(value) })),

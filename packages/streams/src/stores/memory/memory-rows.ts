@@ -1,6 +1,6 @@
 /** Rows in memory. After the first commit, uncommitted changes can be reverted. */
 import type { ValueAndTimestamp } from "../key-value-store.ts";
-import type { GroupBytes, KeyRange, Row, Rows } from "../rows.ts";
+import type { KeyPrefixLength, KeyRange, Row, Rows } from "../rows.ts";
 import { SortedKeys } from "./sorted-keys.ts";
 
 interface MemoryRow extends ValueAndTimestamp<string> {
@@ -13,7 +13,7 @@ interface MemoryRow extends ValueAndTimestamp<string> {
  * a small buffer is often a view that keeps a much larger one alive.
  */
 export class MemoryRows implements Rows {
-  readonly #groupBytes: GroupBytes;
+  readonly #groupBytes: KeyPrefixLength;
   readonly #rows = new Map<string, MemoryRow>();
   /** The keys of each group. Keys that are a whole group by themselves are not included. */
   readonly #groups = new Map<string, SortedKeys>();
@@ -26,7 +26,7 @@ export class MemoryRows implements Rows {
   /** All keys; undefined until a range is requested. */
   #all: SortedKeys | undefined;
 
-  constructor(groupBytes: GroupBytes) {
+  constructor(groupBytes: KeyPrefixLength) {
     this.#groupBytes = groupBytes;
   }
 

@@ -20,18 +20,23 @@ import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response"
 import type { Cluster } from "../../../cluster/cluster.ts";
 import { coordinatorErrors } from "../../../cluster/coordinator-errors.ts";
 import { Deadline } from "../../../cluster/deadline.ts";
-import type { Api, MessageOf } from "../../../connections/api.ts";
+import type { Api, RequestBuilder } from "../../../connections/api.ts";
 import type { ConnectionPurpose } from "../../../connections/connections.ts";
 import { KafkaError } from "../../../kafka-error.ts";
 import type { GroupIdentity } from "../../../offsets/group-identity.ts";
 import { isRetriableGroupError, isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
 import type { TopicPartition } from "../../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
+import { HeartbeatDelay } from "../heartbeat-delay.ts";
 import type { AssignmentOwner, Membership } from "../membership.ts";
-import { Pause } from "../pause.ts";
 import type { SubscribedTopics } from "../subscribed-topics.ts";
 import type { Assignor } from "./assignors/assignor.ts";
-import { decodeAssignment, encodeAssignment, encodeSubscription, memberOf } from "./consumer-protocol.ts";
+import {
+  decodeAssignment,
+  decodeMemberSubscription,
+  encodeAssignment,
+  encodeSubscription,
+} from "./consumer-protocol.ts";
 
 const joinApi = { request: joinGroupRequest, response: joinGroupResponse };
 const syncApi = { request: syncGroupRequest, response: syncGroupResponse };
@@ -80,12 +85,12 @@ export class ClassicMembership implements Membership {
   #leaving = new AbortController();
   #isOver = false;
   #running: Promise<void> = Promise.resolve();
-  readonly #pause: Pause;
+  readonly #pause: HeartbeatDelay;
   #owner: AssignmentOwner | undefined;
 
   constructor(options: ClassicMembershipOptions) {
     this.#options = options;
-    this.#pause = new Pause(options.cluster.world.clock);
+    this.#pause = new HeartbeatDelay(options.cluster.world.clock);
     this.#isCooperative = options.assignors.every(({ isCooperative }) => isCooperative);
   }
 
@@ -291,7 +296,9 @@ export class ClassicMembership implements Membership {
         "INCONSISTENT_GROUP_PROTOCOL",
         `the group chose "${protocolName}", which this member did not offer`,
       );
-    const all = members.map(({ memberId, groupInstanceId, metadata }) => memberOf(memberId, groupInstanceId, metadata));
+    const all = members.map(({ memberId, groupInstanceId, metadata }) =>
+      decodeMemberSubscription(memberId, groupInstanceId, metadata),
+    );
     const groupTopics = new Set(all.flatMap(({ topics }) => topics));
     const counts = await this.#partitionCounts(groupTopics);
     this.#assignedBy = new Map(Array.from(groupTopics, (name) => [name, counts.get(name)]));
@@ -378,7 +385,7 @@ export class ClassicMembership implements Membership {
   /** Uses the member's own connection, because a join waits for other members. */
   #send<Request, Response extends { readonly errorCode: number }>(
     api: Api<Request, Response>,
-    messageOf: MessageOf<Request>,
+    messageOf: RequestBuilder<Request>,
     deadline: Deadline,
     purpose: ConnectionPurpose = `group of consumer ${this.#options.settings.number}`,
   ): Promise<Response> {

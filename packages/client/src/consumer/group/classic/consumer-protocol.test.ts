@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ProtocolError } from "@samsa/protocol";
-import { encodeSubscription, memberOf } from "./consumer-protocol.ts";
+import { decodeMemberSubscription, encodeSubscription } from "./consumer-protocol.ts";
 
 /** The version, one topic, and empty user data: this is all that kafkajs writes. */
 function ofVersion0(version: number): Buffer {
@@ -18,19 +18,19 @@ function ofVersion0(version: number): Buffer {
 for (const version of [0, 1, 3, 7]) {
   test(`a subscription with only the fields of version 0 is decoded when it claims version ${version}`, () => {
     const member = { id: "m", instanceId: null, topics: ["orders"], owned: [], generation: -1 };
-    assert.deepEqual(memberOf("m", null, ofVersion0(version)), member);
+    assert.deepEqual(decodeMemberSubscription("m", null, ofVersion0(version)), member);
   });
 }
 
 test("all fields of a consumer protocol subscription are encoded and decoded", () => {
   const owned = [{ topic: "orders", partition: 2 }];
   const written = encodeSubscription({ topics: ["orders"], owned, generation: 5, rack: "a", isCooperative: false });
-  assert.deepEqual(memberOf("m", "i", written), {
+  assert.deepEqual(decodeMemberSubscription("m", "i", written), {
     id: "m",
     instanceId: "i",
     topics: ["orders"],
     owned,
     generation: 5,
   });
-  assert.throws(() => memberOf("m", null, written.subarray(0, 7)), ProtocolError);
+  assert.throws(() => decodeMemberSubscription("m", null, written.subarray(0, 7)), ProtocolError);
 });

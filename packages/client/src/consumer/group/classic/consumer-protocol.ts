@@ -12,7 +12,7 @@ import {
   consumerProtocolSubscription,
 } from "@samsa/protocol/messages/consumer-protocol-subscription";
 import { byTopic, type TopicPartition } from "../../../offsets/topic-partition.ts";
-import type { AssignedMember } from "./assignors/assignor.ts";
+import type { AssignorMember } from "./assignors/assignor.ts";
 
 /** This version has the owned partitions, the generation and the rack. */
 const protocolVersion = 3;
@@ -70,7 +70,7 @@ function decodeSubscription(metadata: Buffer): ConsumerProtocolSubscription {
   }
 }
 
-export function memberOf(id: string, instanceId: string | null, metadata: Buffer): AssignedMember {
+export function decodeMemberSubscription(id: string, instanceId: string | null, metadata: Buffer): AssignorMember {
   const { topics, ownedPartitions, generationId, userData } = decodeSubscription(metadata);
   const fromUserData = userData !== null && userData.length >= 4 ? userData.readInt32BE(0) : noGeneration;
   return {

@@ -17,11 +17,11 @@ import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response"
 import type { Cluster } from "../../../cluster/cluster.ts";
 import { coordinatorErrors } from "../../../cluster/coordinator-errors.ts";
 import { Deadline } from "../../../cluster/deadline.ts";
-import type { Api, MessageOf } from "../../../connections/api.ts";
+import type { Api, RequestBuilder } from "../../../connections/api.ts";
 import type { ConnectionPurpose } from "../../../connections/connections.ts";
 import { KafkaError } from "../../../kafka-error.ts";
 import { isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
-import { Pause } from "../pause.ts";
+import { HeartbeatDelay } from "../heartbeat-delay.ts";
 
 export interface GroupProtocol {
   /** The type of the group, such as `sr`. */
@@ -63,7 +63,7 @@ export class GroupMember {
   readonly #purpose: ConnectionPurpose;
   readonly #options: GroupMemberOptions;
   readonly #leaving = new AbortController();
-  readonly #pause: Pause;
+  readonly #pause: HeartbeatDelay;
   #memberId = unknownMemberId;
   #generation = -1;
   #heldUntilMs = Number.NEGATIVE_INFINITY;
@@ -79,7 +79,7 @@ export class GroupMember {
     this.#logger = logger;
     this.#purpose = `group of consumer ${number}`;
     this.#options = options;
-    this.#pause = new Pause(this.#clock);
+    this.#pause = new HeartbeatDelay(this.#clock);
   }
 
   /** In monotonic time. After a pause of the whole process, it is in the past. */
@@ -212,7 +212,7 @@ export class GroupMember {
 
   #send<Request, Response extends { readonly errorCode: number }>(
     api: Api<Request, Response>,
-    messageOf: MessageOf<Request>,
+    messageOf: RequestBuilder<Request>,
     deadline: Deadline,
     purpose = this.#purpose,
   ): Promise<Response> {

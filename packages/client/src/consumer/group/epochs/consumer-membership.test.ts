@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import type { Cluster } from "../../../cluster/cluster.ts";
 import { Deadline } from "../../../cluster/deadline.ts";
-import type { MessageOf } from "../../../connections/api.ts";
+import type { RequestBuilder } from "../../../connections/api.ts";
 import { KafkaError } from "../../../kafka-error.ts";
 import { consumerSettings } from "../../consumer-options.ts";
 import { SubscribedTopics } from "../subscribed-topics.ts";
@@ -35,7 +35,7 @@ test("after a lost heartbeat response, the next heartbeat reports the member's f
     async persist(_what: string, _deadline: unknown, attempt: () => Promise<unknown>) {
       return attempt().catch(attempt);
     },
-    async send(_target: unknown, _api: unknown, messageOf: MessageOf<Heartbeat>) {
+    async send(_target: unknown, _api: unknown, messageOf: RequestBuilder<Heartbeat>) {
       const { topicPartitions, subscribedTopicNames, rebalanceTimeoutMs } = messageOf(1) as Heartbeat;
       said.push(topicPartitions);
       isCompleteBatch.push(subscribedTopicNames !== null && rebalanceTimeoutMs !== undefined);
@@ -72,7 +72,7 @@ for (const [condition, isSent, expected] of [
       world: createRealWorld({ logger: silentLogger }),
       metadata: { topics: new Map([[topic.name, topic]]), errors: new Map() },
       persist: (_what: string, _deadline: unknown, attempt: () => Promise<unknown>) => attempt(),
-      async send(_target: unknown, _api: unknown, messageOf: MessageOf<Heartbeat>, how: { deadline: Deadline }) {
+      async send(_target: unknown, _api: unknown, messageOf: RequestBuilder<Heartbeat>, how: { deadline: Deadline }) {
         const isJoin = epochs.length === 0;
         if (isSent) epochs.push((messageOf(1) as Heartbeat).memberEpoch);
         joining.resolve();

@@ -4,24 +4,24 @@ import { consumerGroupHeartbeatRequest } from "@samsa/protocol/messages/consumer
 import { consumerGroupHeartbeatResponse } from "@samsa/protocol/messages/consumer-group-heartbeat-response";
 import { KafkaError } from "../../../kafka-error.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
-import { brokerPattern, type SubscribedTopics } from "../subscribed-topics.ts";
-import { type EpochGroup, EpochMembership, type MemberState } from "./epoch-membership.ts";
+import { type SubscribedTopics, toRe2Pattern } from "../subscribed-topics.ts";
+import { HeartbeatMembership, type HeartbeatProtocol, type MemberState } from "./heartbeat-membership.ts";
 import { keyOf, type PartitionOfTopic, partitionsOf } from "./partitions-by-id.ts";
 
 const api = { request: consumerGroupHeartbeatRequest, response: consumerGroupHeartbeatResponse };
 const patternVersion = 1;
 
 export interface ConsumerMembershipOptions
-  extends Pick<EpochGroup<PartitionOfTopic>, "cluster" | "logger" | "groupId"> {
+  extends Pick<HeartbeatProtocol<PartitionOfTopic>, "cluster" | "logger" | "groupId"> {
   readonly settings: ConsumerSettings;
   readonly topics: SubscribedTopics;
 }
 
-export function consumerMembership(options: ConsumerMembershipOptions): EpochMembership<PartitionOfTopic> {
+export function consumerMembership(options: ConsumerMembershipOptions): HeartbeatMembership<PartitionOfTopic> {
   const { cluster, logger, groupId, settings, topics } = options;
   /** The subscription in the last heartbeat that had one. */
   let subscribed = "";
-  return new EpochMembership<PartitionOfTopic>({
+  return new HeartbeatMembership<PartitionOfTopic>({
     cluster,
     logger,
     groupId,
@@ -60,8 +60,7 @@ type Subscription = (version: number) => {
 
 /** The broker combines names and pattern, so the previous subscription of the other kind must be cleared. */
 function subscriptionOf(requested: RegExp | readonly string[], isJoining: boolean): Subscription {
-  if ("source" in requested)
-    return () => ({ subscribedTopicNames: [], subscribedTopicRegex: brokerPattern(requested) });
+  if ("source" in requested) return () => ({ subscribedTopicNames: [], subscribedTopicRegex: toRe2Pattern(requested) });
   const subscribedTopicNames = [...requested];
   return (version) =>
     version < patternVersion || isJoining

@@ -23,7 +23,7 @@ export function isCompleteBatch(records: Buffer, at: number): boolean {
 }
 
 /** Returns the end of the batch or message. Throws ProtocolError if its length is invalid. */
-export function endOf(records: Buffer, at: number): number {
+export function batchEndPosition(records: Buffer, at: number): number {
   if (!isMessage(records, at)) return endOfBatch(records, at);
   const sizeInBytes = recordBatch.sizeInBytes(records, at);
   if (sizeInBytes < messageBytesMin || sizeInBytes > records.length - at)
@@ -38,15 +38,15 @@ export function lastOffsetOf(records: Buffer, at: number): number {
 
 /** Returns the offset of the next fetch. It ignores corrupted batches, which the reader detects later. */
 export function endOfRecords(records: Buffer, offset: number): number {
-  return positionAfter(records, { offset, leaderEpoch: -1 }).offset;
+  return positionAfterBatches(records, { offset, leaderEpoch: -1 }).offset;
 }
 
 /** Like `endOfRecords`, with the leader epoch of the last batch, or that of `from` if there is no batch. */
-export function positionAfter(records: Buffer, from: LogPosition): LogPosition {
+export function positionAfterBatches(records: Buffer, from: LogPosition): LogPosition {
   let { offset, leaderEpoch } = from;
   try {
     for (let at = 0; isCompleteBatch(records, at); ) {
-      const next = endOf(records, at);
+      const next = batchEndPosition(records, at);
       offset = Math.max(offset, lastOffsetOf(records, at) + 1);
       leaderEpoch = isMessage(records, at) ? -1 : recordBatch.partitionLeaderEpoch(records, at);
       at = next;

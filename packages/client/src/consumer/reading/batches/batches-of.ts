@@ -3,7 +3,7 @@
  * record. It skips what a consumer does not see: transaction markers and records of aborted transactions.
  */
 import { endOfBatch, isAbortMarker, recordBatch, recordBatchHeaderBytes, visitRecords } from "@samsa/protocol/records";
-import { endOf, isCompleteBatch, isMessage, lastOffsetOf } from "./batch-bounds.ts";
+import { batchEndPosition, isCompleteBatch, isMessage, lastOffsetOf } from "./batch-bounds.ts";
 
 export interface AbortedTransaction {
   readonly producerId: number;
@@ -57,7 +57,7 @@ export interface BatchLocation {
 export function* batchesOf(records: Buffer, aborted: readonly AbortedTransaction[]): Generator<BatchLocation> {
   const readable = new ReadableBatches(aborted);
   for (let at = 0; at < records.length && isCompleteBatch(records, at); ) {
-    const end = endOf(records, at);
+    const end = batchEndPosition(records, at);
     const isOld = isMessage(records, at);
     const isReadable = isOld || readable.has(records, at);
     yield { at, end, lastOffset: lastOffsetOf(records, at), isMessage: isOld, isReadable };

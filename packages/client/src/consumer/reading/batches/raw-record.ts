@@ -16,7 +16,7 @@ export interface RawRecord {
 /**
  * Copies the part of a view that is needed to read the headers later. The view itself is reused for the next record.
  */
-export function keepHeaders(view: RecordView): RecordView | undefined {
+export function copyHeaderBytes(view: RecordView): RecordView | undefined {
   if (view.headerCount === 0) return undefined;
   const kept = new RecordView();
   kept.bytes = view.bytes;

@@ -8,7 +8,7 @@ import { isAssignedToTask } from "../../shared-work.ts";
 import { SourceStatus } from "../../source-status.ts";
 import { warnOnce } from "../../warn-once.ts";
 import { FileGlob, isPattern, type ListedFile } from "../file-glob.ts";
-import { FileReader, type ReadingOptions, unchangedMsMin } from "../file-reader.ts";
+import { FileReader, fileIdleMsMin, type ReadingOptions } from "../file-reader.ts";
 import { FileChanged, FollowedFile, fileStart } from "../followed-file.ts";
 import { type FileMove, findFileMoves } from "./find-moves.ts";
 import {
@@ -279,7 +279,7 @@ export class FileReaders {
   async #isFreshCopy(file: ListedFile, files: Files): Promise<boolean> {
     const original = files.get(unrotatedName(file.filename));
     if (original === undefined || original === file || !this.#readings.get(original.filename)?.hasContent) return false;
-    if (Math.abs(this.#context.clock.nowMs() - file.modifiedMs) >= unchangedMsMin) return false;
+    if (Math.abs(this.#context.clock.nowMs() - file.modifiedMs) >= fileIdleMsMin) return false;
     const headOf = async (listed: ListedFile): Promise<Buffer> => {
       const opened = await FollowedFile.open(this.#context.files, listed);
       return opened.head(Math.min(file.size, comparedBytes)).finally(() => opened.close());

@@ -8,7 +8,7 @@ import type {
 } from "@vlasky/zongji";
 import type { Row } from "../change-records.ts";
 import { parseStatement, type Statement } from "./statements.ts";
-import { type CharacterSets, type LoggedTable, TableMap } from "./table-map.ts";
+import { type BinlogTable, type CharacterSets, TableMap } from "./table-map.ts";
 
 export interface ChangedRow {
   readonly before: Row | null;
@@ -25,7 +25,7 @@ type Content =
   /** `isPartial`: the rows lack columns, because binlog_row_image was not FULL. */
   | {
       readonly type: "rows";
-      readonly table: LoggedTable;
+      readonly table: BinlogTable;
       readonly changes: readonly ChangedRow[];
       readonly isPartial: boolean;
     };

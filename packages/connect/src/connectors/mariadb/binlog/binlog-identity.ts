@@ -5,14 +5,14 @@
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import type { Database } from "../database.ts";
 import { type BinlogIdentity, fileNumber, resetOffsetsHint } from "../position.ts";
-import type { OpenStream } from "./event-groups.ts";
+import type { BinlogStreamOpener } from "./event-groups.ts";
 
 const firstEventPos = 4;
 
 /** Returns the identity of the server's binlog. Throws if it has replaced the stored one. */
-export async function checkedIdentity(
+export async function verifyBinlogIdentity(
   database: Database,
-  open: OpenStream,
+  open: BinlogStreamOpener,
   stored: BinlogIdentity | undefined,
   addDifference: (text: string) => void,
 ): Promise<BinlogIdentity> {
@@ -35,7 +35,7 @@ export async function checkedIdentity(
   );
 }
 
-async function isReplaced(open: OpenStream, stored: BinlogIdentity, current: BinlogIdentity): Promise<boolean> {
+async function isReplaced(open: BinlogStreamOpener, stored: BinlogIdentity, current: BinlogIdentity): Promise<boolean> {
   if (current.file === stored.file) return current.createdMs !== stored.createdMs;
   if (fileNumber(current.file) < fileNumber(stored.file)) return true;
   try {
@@ -55,7 +55,7 @@ async function continuesGtids(database: Database, file: string): Promise<boolean
   return String(row?.gtids ?? "") !== "";
 }
 
-async function createdMsOf(open: OpenStream, file: string): Promise<number> {
+async function createdMsOf(open: BinlogStreamOpener, file: string): Promise<number> {
   const stream = open({ file, pos: firstEventPos, gtids: "" });
   try {
     for (;;) {

@@ -1,6 +1,6 @@
 /** The events of the binlog from a position on. The connection is paused while enough of them wait. */
 import ZongJi, { type BinlogEvent as LibraryEvent } from "@vlasky/zongji";
-import { reasonOf } from "../../../connect-error.ts";
+import { messageWithCauses } from "../../../connect-error.ts";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { valueBytes } from "../../../connector/value-bytes.ts";
 import { connectionOptions, sessionTimeouts } from "../database.ts";
@@ -9,7 +9,7 @@ import type { Address } from "../settings.ts";
 import { type BinlogEvent, EventDecoder } from "./binlog-events.ts";
 import type { CharacterSets } from "./table-map.ts";
 
-export interface SizedEvent {
+export interface EventWithSize {
   readonly event: BinlogEvent;
   readonly bytes: number;
 }
@@ -17,7 +17,7 @@ export interface SizedEvent {
 export interface EventStream {
   readonly hasWaiting: boolean;
   /** Rejects if the connection ends, or if the server no longer has the position. */
-  next(): Promise<SizedEvent>;
+  next(): Promise<EventWithSize>;
   stop(): void;
 }
 
@@ -56,7 +56,7 @@ export class BinlogStream implements EventStream {
   readonly #zongji: ZongJi;
   readonly #decoder: EventDecoder;
   readonly #signal: AbortSignal;
-  readonly #waiting: SizedEvent[] = [];
+  readonly #waiting: EventWithSize[] = [];
   #waitingBytes = 0;
   /** The packet that the library is decoding. Its events have neither their code nor their bytes. */
   #packet: Buffer = Buffer.alloc(0);
@@ -77,7 +77,7 @@ export class BinlogStream implements EventStream {
     this.#zongji.start({ ...(gtids === "" ? { filename: file, position: pos } : { gtidSet: gtids }), serverId });
   }
 
-  async next(): Promise<SizedEvent> {
+  async next(): Promise<EventWithSize> {
     for (;;) {
       this.#signal.throwIfAborted();
       const next = this.#waiting.shift();
@@ -144,7 +144,7 @@ export class BinlogStream implements EventStream {
 }
 
 function readable(error: unknown): unknown {
-  const reason = reasonOf(error);
+  const reason = messageWithCauses(error);
   if (!lostPosition.test(reason)) return error;
   return new ConfigurationRefused(
     `The server no longer has the changes since the last one that was read: ${reason}. ${resetOffsetsHint}`,

@@ -5,8 +5,14 @@
  * position lists the prepared ones, so that their rows are found after a restart.
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { type BinlogPosition, isAtOrAfter, type Position, type Prepared, resetOffsetsHint } from "../position.ts";
-import { type EventGroup, EventGroups, type GroupEvent, type OpenStream } from "./event-groups.ts";
+import {
+  type BinlogPosition,
+  isAtOrAfter,
+  type Position,
+  type PreparedXaTransaction,
+  resetOffsetsHint,
+} from "../position.ts";
+import { type BinlogStreamOpener, type EventGroup, EventGroups, type GroupEvent } from "./event-groups.ts";
 
 export interface TransactionEvent extends GroupEvent {
   readonly gtid: string;
@@ -23,12 +29,12 @@ export class CommittedTransactions {
   readonly #groups: EventGroups;
   readonly #heldBytesMax: number;
   readonly #isTakenOver: boolean;
-  #prepared: readonly Prepared[];
+  #prepared: readonly PreparedXaTransaction[];
   /** The prepared transactions that fit into memory together, by their ids. */
   readonly #held = new Map<string, EventGroup>();
 
   /** `heldBytesMax`: the limit for the current transaction, and for all prepared ones. */
-  constructor(open: OpenStream, { file, pos, gtids, prepared, isTakenOver }: Position, heldBytesMax: number) {
+  constructor(open: BinlogStreamOpener, { file, pos, gtids, prepared, isTakenOver }: Position, heldBytesMax: number) {
     this.#groups = new EventGroups(open, { file, pos, gtids }, heldBytesMax);
     this.#heldBytesMax = heldBytesMax;
     this.#prepared = prepared;
@@ -91,7 +97,7 @@ export class CommittedTransactions {
   }
 
   /** Finds a transaction that was prepared before the snapshot, which does not have its rows. */
-  async #search(xid: string, commit: BinlogPosition): Promise<Prepared> {
+  async #search(xid: string, commit: BinlogPosition): Promise<PreparedXaTransaction> {
     for (let end = commit, file: string | undefined = commit.file; file !== undefined; file = fileBefore(file)) {
       const start = { file, pos: firstEventPos, gtids: "" };
       let last: EventGroup | undefined;

@@ -9,7 +9,7 @@ import { type BinlogPosition, isAtOrAfter, resetOffsetsHint, withGtid } from "..
 import type { BinlogEvent } from "./binlog-events.ts";
 import type { EventStream } from "./binlog-stream.ts";
 
-export type OpenStream = (from: BinlogPosition) => EventStream;
+export type BinlogStreamOpener = (from: BinlogPosition) => EventStream;
 
 export interface GroupEvent {
   readonly event: BinlogEvent;
@@ -35,12 +35,12 @@ type Outcome = "commit" | "rollback" | "prepare" | "xaCommit" | "xaRollback";
 type Begin = Extract<BinlogEvent, { type: "begin" }>;
 
 export class EventGroups {
-  readonly #open: OpenStream;
+  readonly #open: BinlogStreamOpener;
   readonly #heldBytesMax: number;
   #stream: EventStream | undefined;
   #position: BinlogPosition;
 
-  constructor(open: OpenStream, from: BinlogPosition, heldBytesMax: number) {
+  constructor(open: BinlogStreamOpener, from: BinlogPosition, heldBytesMax: number) {
     this.#open = open;
     this.#position = from;
     this.#heldBytesMax = heldBytesMax;

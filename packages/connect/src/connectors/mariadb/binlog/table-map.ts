@@ -19,7 +19,7 @@ export interface CharacterSet {
 /** By the ids of their collations. */
 export type CharacterSets = ReadonlyMap<number, CharacterSet>;
 
-export interface LoggedTable extends TableName {
+export interface BinlogTable extends TableName {
   /** Undefined without binlog_row_metadata=FULL. */
   readonly columns: readonly Column[] | undefined;
 }
@@ -33,7 +33,7 @@ const tableIdAndFlagsBytes = 8;
 type Correction = (value: unknown) => unknown;
 
 export class TableMap {
-  readonly table: LoggedTable;
+  readonly table: BinlogTable;
   /** The event without its header and checksum. */
   readonly body: Buffer;
   readonly #collations: readonly (number | undefined)[];

@@ -3,17 +3,17 @@
  * that the target's own ACLs are left alone.
  */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { reasonOf } from "../../../connect-error.ts";
+import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceBatch, SourceContext, SourceOffset, SourcePartition } from "../../../connector/index.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
 import type { flowSettings, MigrationOptions } from "../settings.ts";
 import {
   type Acl,
-  coversWorkerNames,
-  entriesFor,
   entryKey,
   literalResource,
-  movedResources,
+  matchesWorkerResources,
+  migratedResources,
+  mirroredAclEntries,
   type Resource,
   resourceKey,
 } from "./copied-acls.ts";
@@ -57,9 +57,10 @@ export class AclMirror {
     } catch (error) {
       if (!KafkaError.is(error) || error.code !== "SECURITY_DISABLED") {
         const advice = "Grant the permission that is missing, or set sync.topic.acls.enabled=false.";
-        return { batches: [], problem: `ACLs are not copied: ${reasonOf(error)}\n${advice}` };
+        return { batches: [], problem: `ACLs are not copied: ${messageWithCauses(error)}\n${advice}` };
       }
-      if (!this.#isWithoutAuthorizer) this.#options.context.logger.info(`ACLs are not copied: ${reasonOf(error)}`);
+      if (!this.#isWithoutAuthorizer)
+        this.#options.context.logger.info(`ACLs are not copied: ${messageWithCauses(error)}`);
       this.#isWithoutAuthorizer = true;
       return { batches: [] };
     }
@@ -73,7 +74,7 @@ export class AclMirror {
     const revoked: Acl[] = [];
     const offsets = new Map<string, SourceOffset>();
     for (const [key, { target, name }] of await this.#resources(topics, acls, present)) {
-      const entries = entriesFor({ ...target, resourceName: name }, acls, move !== undefined);
+      const entries = mirroredAclEntries({ ...target, resourceName: name }, acls, move !== undefined);
       const expected = new Map(entries.map((entry) => [entryKey(entry), { ...target, ...entry }]));
       const existing = new Map(present.get(key)?.map((acl) => [entryKey(acl), acl]));
       const before = this.#copiedTo(key)?.entries ?? [];
@@ -112,8 +113,8 @@ export class AclMirror {
     const { source, move } = this.#options;
     if (move === undefined) return [];
     const { groups, transactions } = source.admin();
-    const listsIds = acls.some((acl) => acl.resourceType === "TRANSACTIONAL_ID" && coversWorkerNames(acl));
-    return movedResources(acls, {
+    const listsIds = acls.some((acl) => acl.resourceType === "TRANSACTIONAL_ID" && matchesWorkerResources(acl));
+    return migratedResources(acls, {
       groups: (await groups.list()).map(({ groupId }) => groupId).filter(move.isGroupSelected),
       transactionalIds: listsIds ? (await transactions.list()).map(({ transactionalId }) => transactionalId) : [],
       isGroupSelected: move.isGroupSelected,

@@ -22,7 +22,7 @@ export function entryKey({ permissionType, operation, host, principal }: Entry):
 }
 
 /** Whether the pattern covers the workers' names. It is copied for each name that it covers, not as a pattern. */
-export function coversWorkerNames({ patternType, resourceName }: Resource): boolean {
+export function matchesWorkerResources({ patternType, resourceName }: Resource): boolean {
   if (patternType === "LITERAL") return resourceName === "*" || resourceName.startsWith(workersPrefix);
   return workersPrefix.startsWith(resourceName) || resourceName.startsWith(workersPrefix);
 }
@@ -34,20 +34,20 @@ function covers(pattern: Resource, { resourceType, patternType, resourceName }: 
 }
 
 /** `isMove`: applications write to the target, too. Otherwise only what MirrorMaker 2 allows is allowed. */
-export function entriesFor(resource: Resource, acls: readonly Acl[], isMove: boolean): Entry[] {
+export function mirroredAclEntries(resource: Resource, acls: readonly Acl[], isMove: boolean): Entry[] {
   return acls.flatMap((acl): Entry[] => {
     if (!covers(acl, resource)) return [];
     const { principal, host, operation, permissionType } = acl;
     const entry = { principal, host, operation, permissionType };
     const isOwn = resourceKey(acl) === resourceKey(resource);
     if (permissionType === "DENY") return [entry];
-    if (isMove) return isOwn || resource.resourceType === "TOPIC" || coversWorkerNames(acl) ? [entry] : [];
+    if (isMove) return isOwn || resource.resourceType === "TOPIC" || matchesWorkerResources(acl) ? [entry] : [];
     if (!isOwn || operation === "WRITE") return [];
     return [{ ...entry, operation: operation === "ALL" ? "READ" : operation }];
   });
 }
 
-export interface MovedNames {
+export interface MigratedResourceNames {
   /** The selected groups that exist. */
   readonly groups: readonly string[];
   readonly transactionalIds: readonly string[];
@@ -55,18 +55,18 @@ export interface MovedNames {
 }
 
 /** The groups and transactional ids whose ACLs a move copies. */
-export function movedResources(acls: readonly Acl[], names: MovedNames): Resource[] {
+export function migratedResources(acls: readonly Acl[], names: MigratedResourceNames): Resource[] {
   const existing = [
     ...names.groups.map((name) => literalResource("GROUP", name)),
     ...names.transactionalIds.map((name) => literalResource("TRANSACTIONAL_ID", name)),
-  ].filter((resource) => !coversWorkerNames(resource));
+  ].filter((resource) => !matchesWorkerResources(resource));
   const patterns = acls.filter((acl) => {
-    if (coversWorkerNames(acl)) return false;
+    if (matchesWorkerResources(acl)) return false;
     if (acl.resourceType !== "GROUP") return acl.resourceType === "TRANSACTIONAL_ID";
     const isSelected = names.isGroupSelected(acl.resourceName) || existing.some((group) => covers(acl, group));
     return isSelected || acl.permissionType === "DENY";
   });
-  const wide = acls.filter(coversWorkerNames);
+  const wide = acls.filter(matchesWorkerResources);
   return [...patterns, ...existing.filter((resource) => wide.some((acl) => covers(acl, resource)))];
 }
 

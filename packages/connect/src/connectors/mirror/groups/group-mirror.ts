@@ -5,7 +5,7 @@
  */
 import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
-import { reasonOf } from "../../../connect-error.ts";
+import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import { isAssignedToTask } from "../../shared-work.ts";
 import { createInternalTopic, InternalTopic, nonZeroTopicId } from "../internal-topics.ts";
@@ -80,7 +80,9 @@ export class GroupMirror {
     try {
       replay({ key, value });
     } catch (error) {
-      this.#context.logger.warn(`An offset sync or checkpoint at offset ${offset} is ignored: ${reasonOf(error)}`);
+      this.#context.logger.warn(
+        `An offset sync or checkpoint at offset ${offset} is ignored: ${messageWithCauses(error)}`,
+      );
     }
   }
 
@@ -101,7 +103,7 @@ export class GroupMirror {
         // A reset is committed first, because only the previous checkpoint shows it.
         if (config["sync.group.offsets.enabled"] && (isDue || isReset)) await this.#commit(group, translated);
       } catch (error) {
-        logger.warn(`The group ${group} does not get its offsets yet: ${reasonOf(error)}`);
+        logger.warn(`The group ${group} does not get its offsets yet: ${messageWithCauses(error)}`);
         if (isReset) continue;
       }
       for (const checkpoint of translated.filter((each) => this.#isNews(each))) {

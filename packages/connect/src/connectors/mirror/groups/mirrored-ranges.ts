@@ -4,9 +4,9 @@
  */
 import type { Producer } from "@samsa/client";
 import type { Logger } from "@samsa/env";
-import { reasonOf } from "../../../connect-error.ts";
+import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceRecord } from "../../../connector/index.ts";
-import { offsetSyncRecord, type SyncedPartition } from "../mirror-records.ts";
+import { type OffsetSyncPartition, offsetSyncRecord } from "../mirror-records.ts";
 
 export interface MirroredRangesOptions {
   readonly producer: Producer<Uint8Array | null, Uint8Array | null>;
@@ -28,7 +28,11 @@ export class MirroredRanges {
   }
 
   /** The copies of `records`, which belong to one partition, tell their new offsets. */
-  watch(location: SyncedPartition, records: readonly OffsetRecord[], copies: readonly SourceRecord[]): SourceRecord[] {
+  watch(
+    location: OffsetSyncPartition,
+    records: readonly OffsetRecord[],
+    copies: readonly SourceRecord[],
+  ): SourceRecord[] {
     const watched = [...copies];
     for (let start = 0; start < records.length; ) {
       const first = records[start]?.offset ?? 0;
@@ -66,7 +70,7 @@ export class MirroredRanges {
 
   readonly #failed = (error: unknown): void => {
     this.#options.logger.warn(
-      `An offset sync could not be written, so groups may reprocess more records: ${reasonOf(error)}`,
+      `An offset sync could not be written, so groups may reprocess more records: ${messageWithCauses(error)}`,
     );
   };
 }

@@ -1,5 +1,5 @@
 /** Which offsets of the two clusters belong together. */
-import type { OffsetSync, SyncedPartition } from "../mirror-records.ts";
+import type { OffsetSync, OffsetSyncPartition } from "../mirror-records.ts";
 
 /** Of all partitions together: about 50 MB. Beyond that, translations become less exact. */
 const defaultRunsMax = 1_000_000;
@@ -19,7 +19,7 @@ interface PartitionRuns {
   runs: Run[];
 }
 
-const nameOf = ({ topic, partition }: SyncedPartition): string => `${topic}-${partition}`;
+const nameOf = ({ topic, partition }: OffsetSyncPartition): string => `${topic}-${partition}`;
 
 export class OffsetSyncs {
   readonly #partitions = new Map<string, PartitionRuns>();
@@ -60,7 +60,7 @@ export class OffsetSyncs {
    * Returns an offset of the target cluster before which the group has read everything. Undefined if nothing is known
    * about records that old.
    */
-  translate(partition: SyncedPartition, offset: number): number | undefined {
+  translate(partition: OffsetSyncPartition, offset: number): number | undefined {
     const runs = this.#runsOf(partition);
     let [next, end] = [0, runs.length];
     while (next < end) {
@@ -76,11 +76,11 @@ export class OffsetSyncs {
   }
 
   /** Returns the offset in the target after the last synced record; undefined if there is none. */
-  endOf(partition: SyncedPartition): number | undefined {
+  endOf(partition: OffsetSyncPartition): number | undefined {
     return this.translate(partition, Number.POSITIVE_INFINITY);
   }
 
-  #runsOf(partition: SyncedPartition): readonly Run[] {
+  #runsOf(partition: OffsetSyncPartition): readonly Run[] {
     const known = this.#partitions.get(nameOf(partition));
     return known === undefined || isOfOtherTopic(known, partition) ? [] : known.runs;
   }
@@ -104,7 +104,7 @@ export class OffsetSyncs {
   }
 }
 
-type TopicIds = Pick<SyncedPartition, "topicId" | "targetTopicId">;
+type TopicIds = Pick<OffsetSyncPartition, "topicId" | "targetTopicId">;
 
 function isOfOtherTopic(one: TopicIds, other: TopicIds): boolean {
   const differ = (a: string | undefined, b: string | undefined): boolean =>

@@ -122,15 +122,15 @@ export async function listTables(database: Database): Promise<TableState[]> {
   });
 }
 
-export interface CurrentTable extends TableName {
+export interface CatalogTableState extends TableName {
   readonly id: number;
   readonly isPartitioned: boolean;
   readonly hidesRows: boolean;
 }
 
 /** The table with this id, or its root if it is a partition. Undefined if it was dropped. */
-export async function findRoot(database: Database, id: number): Promise<CurrentTable | undefined> {
-  const [found] = await database.query<CurrentTable>(
+export async function findRoot(database: Database, id: number): Promise<CatalogTableState | undefined> {
+  const [found] = await database.query<CatalogTableState>(
     `SELECT c.oid::int8::float8 AS id, n.nspname AS schema, c.relname AS table, c.relkind = 'p' AS "isPartitioned",
             ${hidesRows} AS "hidesRows"
        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace

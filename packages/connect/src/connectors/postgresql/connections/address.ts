@@ -108,7 +108,7 @@ export function connectionOptions(address: Address, applicationName: string): Op
 }
 
 /** Snapshots and the creation of a slot take as long as they need, whatever the role's timeouts are. */
-export function sourceOptions(address: Address, applicationName: string): Options {
+export function sourceConnectionOptions(address: Address, applicationName: string): Options {
   const options = connectionOptions(address, applicationName);
   const timeouts = ["statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout"];
   return {

@@ -1,6 +1,6 @@
 /** SQL connections of one connector. */
 import type { Sql } from "postgres";
-import { type Address, sourceOptions } from "./address.ts";
+import { type Address, sourceConnectionOptions } from "./address.ts";
 import { CopyRows, type TextRow } from "./copy-rows.ts";
 
 /** One for the stream's queries, one for statements that wait for other transactions. */
@@ -90,5 +90,5 @@ export class Database {
 
 async function connect(address: Address, applicationName: string): Promise<Sql> {
   const { default: postgres } = await import("postgres");
-  return postgres({ ...sourceOptions(address, applicationName), max: connectionsMax });
+  return postgres({ ...sourceConnectionOptions(address, applicationName), max: connectionsMax });
 }

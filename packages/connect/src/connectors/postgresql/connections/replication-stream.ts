@@ -10,7 +10,7 @@ import type { Sql } from "postgres";
 import { quotedName } from "../catalog/table-catalog.ts";
 import { lsnText } from "../lsn.ts";
 import { type LogicalMessage, postgresEpochUs, readLogicalMessage } from "../pgoutput.ts";
-import { type Address, sourceOptions } from "./address.ts";
+import { type Address, sourceConnectionOptions } from "./address.ts";
 
 const heldMessagesMax = 10_000;
 const heldBytesMax = 16 * 1024 * 1024;
@@ -82,7 +82,7 @@ export class ReplicationStream {
   /** Rejects if the slot does not exist or is in use. */
   static async open(address: Address, name: string, start: StreamStart, clock: Clock): Promise<ReplicationStream> {
     const { default: postgres } = await import("postgres");
-    const { connection, ...options } = sourceOptions(address, name);
+    const { connection, ...options } = sourceConnectionOptions(address, name);
     const sql = postgres({
       ...options,
       max: 1,

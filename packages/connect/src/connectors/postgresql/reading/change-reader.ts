@@ -9,12 +9,12 @@ import { tableText } from "../catalog/table-catalog.ts";
 import type { ReplicationMessage } from "../connections/replication-stream.ts";
 import type { Change, LogicalMessage } from "../pgoutput.ts";
 import type { PartialTransaction, Position } from "../position.ts";
-import type { Origin } from "../records/change-records.ts";
+import type { ChangeOrigin } from "../records/change-records.ts";
 import type { PendingChanges } from "./pending-changes.ts";
-import type { Shapes } from "./shapes.ts";
+import type { TableMappings } from "./shapes.ts";
 
 export interface ChangeReaderOptions {
-  readonly shapes: Shapes;
+  readonly shapes: TableMappings;
   readonly pending: PendingChanges;
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
@@ -113,7 +113,7 @@ export class ChangeReader {
     return this.#transaction;
   }
 
-  #origin({ committedUs, transactionId }: Transaction, lsn: bigint): Origin {
+  #origin({ committedUs, transactionId }: Transaction, lsn: bigint): ChangeOrigin {
     const lastCommitLsn = this.#lsn === 0n ? undefined : this.#lsn;
     return { snapshot: "false", committedUs, transactionId, lsn, lastCommitLsn };
   }

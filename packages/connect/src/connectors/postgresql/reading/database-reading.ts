@@ -14,16 +14,16 @@ import type { Address } from "../connections/address.ts";
 import { Database } from "../connections/database.ts";
 import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
 import { offsetOf, type Position, positionOf } from "../position.ts";
-import { olderTransactions, Publication } from "../replication/publication.ts";
-import { Slot } from "../replication/slot.ts";
+import { Publication, waitForRunningTransactions } from "../replication/publication.ts";
+import { ReplicationSlot } from "../replication/slot.ts";
 import {
   databaseIdentity,
   firstPosition,
-  possibleLoss,
+  possibleLossMessage,
   type Replication,
   storedPosition,
 } from "../replication/start-position.ts";
-import { type definitions, topicPrefix } from "../settings.ts";
+import { type settingDefinitions, topicPrefix } from "../settings.ts";
 import { createReaderComponents, type ReaderComponents } from "./reading-parts.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
@@ -35,7 +35,7 @@ const idleCommitMs = 10_000;
 /** How often the connector looks whether an offset is committed, or whether the stream has reached a position. */
 const pollMs = 100;
 
-type Context = SourceContext<typeof definitions>;
+type Context = SourceContext<typeof settingDefinitions>;
 
 type Item =
   | { readonly type: "changes"; readonly received: readonly ReplicationMessage[] }
@@ -55,7 +55,7 @@ export interface ReadingOptions {
   readonly version: string;
 }
 
-export class DatabaseReading {
+export class PostgresSourceRun {
   readonly #context: Context;
   readonly #options: ReadingOptions;
   readonly #replication: Replication;
@@ -72,7 +72,12 @@ export class DatabaseReading {
     this.#context = context;
     this.#options = options;
     const publication = new Publication(database, config["publication.name"]);
-    this.#replication = { database, publication, slot: new Slot(database, config["slot.name"]), user: address.user };
+    this.#replication = {
+      database,
+      publication,
+      slot: new ReplicationSlot(database, config["slot.name"]),
+      user: address.user,
+    };
     this.#partition = { server: topicPrefix(config, name) };
     this.#yieldedMs = clock.monotonicMs();
   }
@@ -93,7 +98,7 @@ export class DatabaseReading {
     try {
       const isFirst = stored === undefined;
       const parts = createReaderComponents(context, this.#replication, { ...this.#options, position, isFirst });
-      const loss = isFirst ? undefined : await possibleLoss(this.#replication.slot, offset);
+      const loss = isFirst ? undefined : await possibleLossMessage(this.#replication.slot, offset);
       if (loss !== undefined) parts.status.addDifference(loss);
       yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
       yield* this.#follow(parts);
@@ -197,7 +202,7 @@ export class DatabaseReading {
       if (tables.length === 0) continue;
       this.#context.logger.info("reading the rows of tables", { tables: tables.length, first: tables[0]?.table });
       loading.claim(tables);
-      await olderTransactions(database, (delayMs) => this.#sleep(delayMs));
+      await waitForRunningTransactions(database, (delayMs) => this.#sleep(delayMs));
       while (!(yield* this.#rowsOf(tables, running))) await this.#sleep(pollMs);
       yield { type: "barrier" };
       loading.end();

@@ -2,17 +2,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Change } from "../pgoutput.ts";
-import type { TableShape } from "../records/table-shape.ts";
-import { LoadingTables } from "./loading-tables.ts";
+import type { TableMapping } from "../records/table-shape.ts";
+import { TablesInSnapshot } from "./loading-tables.ts";
 
-const keyless = { schema: "public", table: "items", identity: [0], keySchema: undefined } as unknown as TableShape;
-const keyed: TableShape = { ...keyless, keySchema: { type: "struct" } };
+const keyless = { schema: "public", table: "items", identity: [0], keySchema: undefined } as unknown as TableMapping;
+const keyed: TableMapping = { ...keyless, keySchema: { type: "struct" } };
 const change: Change = { type: "delete", relationId: 1, before: ["7"] };
 const records = [{ value: { value: "deletion" } }];
 
 /** The snapshot contains the transactions before 100. */
-function restarted(): LoadingTables {
-  const loading = new LoadingTables(["public.items"]);
+function restarted(): TablesInSnapshot {
+  const loading = new TablesInSnapshot(["public.items"]);
   loading.claim([keyed]);
   assert(loading.begin("100:100:"));
   return loading;
@@ -35,7 +35,7 @@ test("changes of a keyless table are emitted after its snapshot rows, unless the
 });
 
 test("later changes of a table with a redefined key follow its truncate record and its rows", () => {
-  const loading = new LoadingTables(["public.items"]);
+  const loading = new TablesInSnapshot(["public.items"]);
   loading.markRekeyed(keyed);
   loading.claim([keyed]);
   assert(loading.begin("100:100:"));

@@ -12,7 +12,7 @@ import type { SourceRecord } from "../../../connector/index.ts";
 import { valueBytes } from "../../../connector/value-bytes.ts";
 import { type TableName, tableText } from "../catalog/table-catalog.ts";
 import type { Change, Tuple } from "../pgoutput.ts";
-import type { TableShape } from "../records/table-shape.ts";
+import type { TableMapping } from "../records/table-shape.ts";
 import { SnapshotVisibility } from "../snapshot-visibility.ts";
 
 /** With more to remember than this, the stream waits until the rows are read. */
@@ -49,12 +49,12 @@ interface Loading {
 }
 
 export interface TableChange {
-  readonly shape: TableShape;
+  readonly shape: TableMapping;
   readonly change: Change | { readonly type: "truncate" };
   readonly transactionId: number;
 }
 
-export class LoadingTables {
+export class TablesInSnapshot {
   /** All tables whose rows are not written completely, by "schema.table". */
   readonly #tables = new Map<string, Loading>();
   #snapshot: SnapshotVisibility | undefined;
@@ -92,7 +92,7 @@ export class LoadingTables {
   }
 
   /** Whether the rows of the current snapshot cannot replace earlier ones by their keys. */
-  needsTruncate(shape: TableShape): boolean {
+  needsTruncate(shape: TableMapping): boolean {
     return shape.keySchema === undefined || this.#tables.get(tableText(shape))?.attempt?.isRekeyed === true;
   }
 
@@ -190,7 +190,7 @@ export class LoadingTables {
   }
 
   /** Whether a newer state of the snapshot's row is written already. */
-  isOutdated(shape: TableShape, tuple: Tuple): boolean {
+  isOutdated(shape: TableMapping, tuple: Tuple): boolean {
     const attempt = this.#tables.get(tableText(shape))?.attempt;
     if (attempt === undefined || attempt.isTruncated) return true;
     return attempt.changedKeys.size > 0 && attempt.changedKeys.has(identityOf(shape, tuple));
@@ -214,7 +214,7 @@ export class LoadingTables {
   }
 }
 
-function noteChange(attempt: Attempt, shape: TableShape, change: TableChange["change"]): void {
+function noteChange(attempt: Attempt, shape: TableMapping, change: TableChange["change"]): void {
   if (change.type === "truncate") attempt.isTruncated = true;
   const tuples = ["before" in change ? change.before : undefined, "after" in change ? change.after : undefined];
   for (const tuple of tuples) {
@@ -226,7 +226,7 @@ function noteChange(attempt: Attempt, shape: TableShape, change: TableChange["ch
 }
 
 /** A table with `message.key.columns` may have no unique columns. Its changes have whole rows then. */
-function identityOf({ identity, columns }: TableShape, tuple: Tuple): string {
+function identityOf({ identity, columns }: TableMapping, tuple: Tuple): string {
   if (identity.length > 0) return JSON.stringify(identity.map((index) => tuple[index]));
   const values = columns.flatMap(({ name, current }, index) =>
     current?.isGenerated ? [] : [`${name}=${tuple[index]}`],

@@ -1,11 +1,11 @@
 /** The changes of the next batch. They become records together, so that one query finds the values that they lack. */
 import type { SourceRecord } from "../../../connector/index.ts";
 import type { Change, Tuple } from "../pgoutput.ts";
-import { type ChangeRecords, isKeyChanged, type Origin } from "../records/change-records.ts";
-import type { TableShape } from "../records/table-shape.ts";
-import type { LoadingTables, TableChange } from "./loading-tables.ts";
+import { type ChangeOrigin, type ChangeRecords, isKeyChanged } from "../records/change-records.ts";
+import type { TableMapping } from "../records/table-shape.ts";
+import type { TableChange, TablesInSnapshot } from "./loading-tables.ts";
 import type { IncompleteRows } from "./reselect.ts";
-import { SharedKeys } from "./shared-keys.ts";
+import { DeferredKeyConflicts } from "./shared-keys.ts";
 
 /** The size of such values is unknown until they are read, so a batch has few of them. */
 const largeValuesMax = 16;
@@ -14,7 +14,7 @@ const operations = { insert: "c", update: "u", delete: "d", truncate: "t" } as c
 
 export interface PendingOptions {
   readonly records: ChangeRecords;
-  readonly loading: LoadingTables;
+  readonly loading: TablesInSnapshot;
   readonly batchSize: number;
   /** The letters of `skipped.operations`. */
   readonly skipped: ReadonlySet<string>;
@@ -23,9 +23,9 @@ export interface PendingOptions {
 }
 
 interface Pending {
-  readonly shape: TableShape;
+  readonly shape: TableMapping;
   change: TableChange["change"];
-  readonly origin: Origin;
+  readonly origin: ChangeOrigin;
   readonly missing: readonly number[];
   /** No change of the stream, but the row that has a key now. It is dropped if there is none. */
   readonly isKeyHolder?: true;
@@ -34,7 +34,7 @@ interface Pending {
 
 export class PendingChanges {
   readonly #options: PendingOptions;
-  readonly #sharedKeys = new SharedKeys();
+  readonly #sharedKeys = new DeferredKeyConflicts();
   #pending: Pending[] = [];
   #largeValues = 0;
 
@@ -46,7 +46,7 @@ export class PendingChanges {
     return this.#pending.length >= this.#options.batchSize || this.#largeValues >= largeValuesMax;
   }
 
-  add(shape: TableShape, given: TableChange["change"], origin: Origin): void {
+  add(shape: TableMapping, given: TableChange["change"], origin: ChangeOrigin): void {
     if (this.#options.skipped.has(operations[given.type])) return;
     const change = given.type === "update" ? withOldValues(given) : given;
     const missing = change.type === "insert" || change.type === "update" ? this.#missingIn(shape, change) : [];
@@ -57,12 +57,12 @@ export class PendingChanges {
   }
 
   /** The change was written before the start. */
-  skip(shape: TableShape, change: Change, transactionId: number): void {
+  skip(shape: TableMapping, change: Change, transactionId: number): void {
     this.#sharedKeys.note(shape, change, transactionId);
   }
 
   /** Writes the row that has the key of `left` again, after the deletion of that key. */
-  #addKeyHolder(shape: TableShape, left: Tuple, origin: Origin): void {
+  #addKeyHolder(shape: TableMapping, left: Tuple, origin: ChangeOrigin): void {
     const after = shape.columns.map(({ isKey }, index) => (isKey ? left[index] : null));
     const missing = shape.columns.flatMap(({ codec }, index) => (codec === undefined ? [] : [index]));
     const change = { type: "insert", relationId: shape.tableId, after } as const;
@@ -71,7 +71,7 @@ export class PendingChanges {
   }
 
   /** A sink takes an unchanged large value from the row with the same key. It is queried if there may be no such row. */
-  #missingIn(shape: TableShape, change: Change & { readonly after: Tuple }): number[] {
+  #missingIn(shape: TableMapping, change: Change & { readonly after: Tuple }): number[] {
     const { columns, identity } = shape;
     const { after } = change;
     if (identity.length === 0 || (after.length === columns.length && !after.includes(undefined))) return [];
@@ -99,7 +99,7 @@ export class PendingChanges {
     });
   }
 
-  async #complete(shape: TableShape, group: readonly Pending[]): Promise<void> {
+  async #complete(shape: TableMapping, group: readonly Pending[]): Promise<void> {
     const tuples = group.map(({ change }) => ("after" in change ? change.after : []));
     const transactionIds = group.map(({ origin }) => origin.transactionId);
     const rows = { shape, tuples, missing: group[0]?.missing ?? [], isByKey: group[0]?.isKeyHolder === true };

@@ -7,11 +7,11 @@
 import { findRoot, listColumns, quotedName, quotedTable } from "../catalog/table-catalog.ts";
 import type { Database } from "../connections/database.ts";
 import type { Tuple } from "../pgoutput.ts";
-import type { TableShape } from "../records/table-shape.ts";
-import { rowSecurityProblem } from "../table-problems.ts";
+import type { TableMapping } from "../records/table-shape.ts";
+import { rowSecurityMessage } from "../table-problems.ts";
 
 export interface IncompleteRows {
-  readonly shape: TableShape;
+  readonly shape: TableMapping;
   /** The indexes of the columns to query. */
   readonly missing: readonly number[];
   readonly tuples: readonly Tuple[];
@@ -27,7 +27,7 @@ export async function reselect(
 ): Promise<readonly (Tuple | undefined)[]> {
   const table = await findRoot(database, shape.tableId);
   if (table === undefined) return [];
-  if (table.hidesRows) throw new Error(rowSecurityProblem(table, user));
+  if (table.hidesRows) throw new Error(rowSecurityMessage(table, user));
   const catalog = await listColumns(database, [shape.tableId]);
   const currentOf = (index: number) =>
     catalog.find(({ position }) => position === shape.columns[index]?.current?.position);

@@ -1,7 +1,7 @@
 /** The shapes of the tables that are read, each looked up when it is first needed. */
 import {
   type CatalogColumn,
-  type CurrentTable,
+  type CatalogTableState,
   findRoot,
   listColumns,
   type TableName,
@@ -11,30 +11,30 @@ import { TypeCatalog } from "../catalog/type-catalog.ts";
 import type { Database } from "../connections/database.ts";
 import type { Relation } from "../pgoutput.ts";
 import { layoutOfCatalog, layoutOfRelation, type RowLayout } from "../records/row-layout.ts";
-import { type ShapeSettings, shapeOfTable, type TableShape } from "../records/table-shape.ts";
-import { droppedTable, lostPartition } from "../table-problems.ts";
+import { type MappingSettings, mappingOfTable, type TableMapping } from "../records/table-shape.ts";
+import { droppedPartitionMessage, droppedTableMessage } from "../table-problems.ts";
 import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 
-export interface ShapesOptions {
+export interface TableMappingsOptions {
   readonly database: Database;
-  readonly settings: ShapeSettings;
+  readonly settings: MappingSettings;
   readonly survey: Pick<TableDiscovery, "remembered">;
   isRead(table: TableName): boolean;
   addDifference(text: string): void;
 }
 
-export class Shapes {
-  readonly #options: ShapesOptions;
-  readonly #ofRelations = new Map<number, TableShape>();
+export class TableMappings {
+  readonly #options: TableMappingsOptions;
+  readonly #ofRelations = new Map<number, TableMapping>();
   /** With `publish_via_partition_root`, the announcement of a partition follows that of its root. */
-  #announcedRoot: CurrentTable | undefined;
+  #announcedRoot: CatalogTableState | undefined;
 
-  constructor(options: ShapesOptions) {
+  constructor(options: TableMappingsOptions) {
     this.#options = options;
   }
 
   /** The columns of a snapshot are those that the table's changes have. */
-  ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<TableShape> {
+  ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<TableMapping> {
     const { settings, addDifference } = this.#options;
     const listed = table.published?.columns;
     let columns = catalog.filter(({ name }) => listed?.includes(name) ?? true);
@@ -49,7 +49,7 @@ export class Shapes {
   }
 
   /** Returns undefined if the relation was not announced, or is not read. */
-  ofRelation(relationId: number): TableShape | undefined {
+  ofRelation(relationId: number): TableMapping | undefined {
     this.#announcedRoot = undefined;
     return this.#ofRelations.get(relationId);
   }
@@ -66,9 +66,9 @@ export class Shapes {
     this.#announcedRoot = found?.isPartitioned && found.id === relation.id ? found : undefined;
     // It may have come and gone between two surveys.
     const isLostPartition = parent !== undefined && found?.id !== parent.id;
-    if (isLostPartition && isRead(parent)) addDifference(lostPartition(parent));
+    if (isLostPartition && isRead(parent)) addDifference(droppedPartitionMessage(parent));
     else if (found === undefined && remembered === undefined && isRead(relation))
-      addDifference(droppedTable(tableText(relation)));
+      addDifference(droppedTableMessage(tableText(relation)));
     const root = found ?? remembered;
     const table = root !== undefined && root.id !== relation.id && isRead(root) ? root : relation;
     if (!isRead(table)) {
@@ -104,13 +104,13 @@ export class Shapes {
       .join(", ");
   }
 
-  async #shape({ schema, table }: TableName, tableId: number, layout: RowLayout): Promise<TableShape> {
+  async #shape({ schema, table }: TableName, tableId: number, layout: RowLayout): Promise<TableMapping> {
     const { database, settings, addDifference } = this.#options;
     // Types are not cached, since an enumeration can get new labels.
     const catalog = new TypeCatalog(database);
     const byId = await catalog.resolve(layout.columns.map(({ typeId }) => typeId));
     const texts = settings.namesTypes ? await catalog.textsOf(layout.columns) : [];
-    const shape = shapeOfTable({ schema, table, tableId }, layout, { byId, texts }, settings);
+    const shape = mappingOfTable({ schema, table, tableId }, layout, { byId, texts }, settings);
     for (const { name, codec } of shape.columns) {
       const column = `${tableText(shape)}.${name}`;
       if (codec !== undefined || !settings.isIncluded(column)) continue;

@@ -6,20 +6,20 @@
  */
 import type { Change, Tuple } from "../pgoutput.ts";
 import { isKeyChanged } from "../records/change-records.ts";
-import type { TableShape } from "../records/table-shape.ts";
+import type { TableMapping } from "../records/table-shape.ts";
 
 /** In a larger transaction, every key counts as shared. */
 const keysBytesMax = 32 * 1024 * 1024;
 /** What an entry of a set takes besides its content. */
 const entryBytes = 48;
 
-export class SharedKeys {
+export class DeferredKeyConflicts {
   #transactionId: number | undefined;
   readonly #taken = new Set<string>();
   #bytes = 0;
 
   /** Needs all changes in their order. Returns the old row if another row may still have its key. */
-  note(shape: TableShape, change: Change, transactionId: number): Tuple | undefined {
+  note(shape: TableMapping, change: Change, transactionId: number): Tuple | undefined {
     if (!shape.isKeyDeferrable || (change.type === "update" && !isKeyChanged(shape, change))) return undefined;
     if (transactionId !== this.#transactionId) {
       this.#transactionId = transactionId;
@@ -38,5 +38,5 @@ export class SharedKeys {
   }
 }
 
-const keyText = ({ tableId, columns }: TableShape, tuple: Tuple): string =>
+const keyText = ({ tableId, columns }: TableMapping, tuple: Tuple): string =>
   JSON.stringify([tableId, ...tuple.filter((_, index) => columns[index]?.isKey)]);

@@ -9,7 +9,7 @@ import { partitionsOf } from "../../../connector/topic-records.ts";
 import { isCompacted } from "../../debezium/earlier-rows.ts";
 import { topicName } from "../../debezium/envelope-schema.ts";
 import { KnownTables } from "../../debezium/known-tables.ts";
-import { keyColumns, matcherOf } from "../../debezium/table-names.ts";
+import { keyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
 import type { SourceStatus } from "../../source-status.ts";
 import {
   isEmpty,
@@ -21,25 +21,25 @@ import {
 } from "../catalog/table-catalog.ts";
 import type { Database } from "../connections/database.ts";
 import type { Relation } from "../pgoutput.ts";
-import type { Publication, Published } from "../replication/publication.ts";
+import type { Publication, PublicationEntry } from "../replication/publication.ts";
 import { resnapshotHint } from "../replication/start-position.ts";
-import { type definitions, isTableRead, topicPrefix } from "../settings.ts";
+import { isTableCaptured, type settingDefinitions, topicPrefix } from "../settings.ts";
 import {
-  droppedKey,
-  droppedTable,
-  identityProblem,
-  lostPartition,
-  omittedOperations,
-  type Publisher,
-  publishProblem,
-  readProblem,
-  redefinedKey,
+  cannotPublishMessage,
+  droppedKeyMessage,
+  droppedPartitionMessage,
+  droppedTableMessage,
+  missingReadPrivilegeMessage,
+  type PublicationContext,
+  redefinedKeyMessage,
+  replicaIdentityMessage,
+  unpublishedOperationsMessage,
 } from "../table-problems.ts";
-import type { LoadingTables } from "./loading-tables.ts";
+import type { TablesInSnapshot } from "./loading-tables.ts";
 import {
   type AlterationChecks,
-  alterationOf,
-  type CurrentState,
+  type CurrentTableDefinition,
+  describeAlteration,
   fingerprintOf,
   isKeyRedefined,
   removedTableFingerprint,
@@ -50,7 +50,7 @@ import {
 const formerTablesMax = 1000;
 
 export interface DiscoveredTable extends TableState {
-  readonly published: Published | undefined;
+  readonly published: PublicationEntry | undefined;
   /** The connector has to add it to the publication. */
   readonly isToPublish: boolean;
 }
@@ -65,13 +65,13 @@ interface RememberedTable extends TableName {
 export interface TableDiscoveryOptions {
   readonly database: Database;
   readonly publication: Publication;
-  readonly loading: LoadingTables;
+  readonly loading: TablesInSnapshot;
   readonly status: SourceStatus;
   readonly user: string;
 }
 
 export class TableDiscovery {
-  readonly #context: SourceContext<typeof definitions>;
+  readonly #context: SourceContext<typeof settingDefinitions>;
   readonly #options: TableDiscoveryOptions;
   readonly #isRead: (table: TableName) => boolean;
   readonly #isColumnRead: (column: string) => boolean;
@@ -82,11 +82,11 @@ export class TableDiscovery {
   #names = new Map<number, string>();
   #readable: readonly DiscoveredTable[] = [];
 
-  constructor(context: SourceContext<typeof definitions>, options: TableDiscoveryOptions) {
+  constructor(context: SourceContext<typeof settingDefinitions>, options: TableDiscoveryOptions) {
     this.#context = context;
     this.#options = options;
-    this.#isRead = isTableRead(context.config);
-    this.#isColumnRead = matcherOf(context.config["column.include.list"], context.config["column.exclude.list"]);
+    this.#isRead = isTableCaptured(context.config);
+    this.#isColumnRead = tableNameMatcher(context.config["column.include.list"], context.config["column.exclude.list"]);
     this.#customKeyOf = keyColumns(context.config["message.key.columns"]);
     this.#known = new KnownTables(context, topicPrefix(context.config, context.name));
     for (const [name, mark] of this.#known.tables ?? []) {
@@ -115,15 +115,15 @@ export class TableDiscovery {
     if (!isFirst) this.#reportRemovedRows(states, existing);
     const unfinished = loading.unfinished.join();
     const marks = new Map<string, TableFingerprint>();
-    const problems = omittedOperations(publisher);
+    const problems = unpublishedOperationsMessage(publisher);
     const readable: DiscoveredTable[] = [];
     for (const state of states) {
       const name = tableText(state.table);
       const published = publisher.publication?.of(state.table);
-      const unreadable = readProblem(state.table, publisher.user);
+      const unreadable = missingReadPrivilegeMessage(state.table, publisher.user);
       const unpublishable = published
         ? undefined
-        : (identityProblem(state.table) ?? publishProblem(state.table, publisher) ?? unreadable);
+        : (replicaIdentityMessage(state.table) ?? cannotPublishMessage(state.table, publisher) ?? unreadable);
       const table = { ...state.table, published, isToPublish: published === undefined && unpublishable === undefined };
       const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
       const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
@@ -139,8 +139,8 @@ export class TableDiscovery {
         continue;
       }
       const canTruncate = hasNewKey && cause !== undefined && (await this.#canTruncate(table, mark));
-      if (hasNewKey && !canTruncate) status.addDifference(redefinedKey(table));
-      if (hasNewKey && mark.key.length + customKey.length === 0) status.addDifference(droppedKey(table));
+      if (hasNewKey && !canTruncate) status.addDifference(redefinedKeyMessage(table));
+      if (hasNewKey && mark.key.length + customKey.length === 0) status.addDifference(droppedKeyMessage(table));
       const isRekeyed = canTruncate || (earlier?.isRekeyed === true && loading.has(table));
       marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
       readable.push(table);
@@ -177,23 +177,23 @@ export class TableDiscovery {
   }
 
   /** PostgreSQL sends no changes for the rows of a table or partition that is dropped or detached. */
-  #reportRemovedRows(states: readonly CurrentState[], existing: ReadonlySet<string>): void {
+  #reportRemovedRows(states: readonly CurrentTableDefinition[], existing: ReadonlySet<string>): void {
     const { status } = this.#options;
     const current = new Map(states.map(({ table }) => [tableText(table), table]));
     for (const [name, { id, entry, partitions }] of this.#known.tables ?? []) {
       if (entry === null || id === removedTableFingerprint.id) continue;
-      if (!existing.has(name)) status.addDifference(droppedTable(name));
+      if (!existing.has(name)) status.addDifference(droppedTableMessage(name));
       const table = current.get(name);
       const remaining = new Set(table?.partitions.map((partition) => partition.id));
       if (table?.id === id && partitions.some(([each]) => !remaining.has(each)))
-        status.addDifference(lostPartition(table));
+        status.addDifference(droppedPartitionMessage(table));
     }
   }
 
   /** `existing`: the names of all tables, also of those that are not read. */
   async #read(): Promise<{
-    readonly states: readonly CurrentState[];
-    readonly publisher: Publisher;
+    readonly states: readonly CurrentTableDefinition[];
+    readonly publisher: PublicationContext;
     readonly existing: ReadonlySet<string>;
   }> {
     const { database, user } = this.#options;
@@ -215,7 +215,7 @@ export class TableDiscovery {
     );
     const tables = all.filter(this.#isRead);
     const columns = Map.groupBy(catalog, ({ tableId }) => tableId);
-    const states = tables.map((table): CurrentState => {
+    const states = tables.map((table): CurrentTableDefinition => {
       return { table, columns: columns.get(table.id) ?? [], entry: publication.of(table)?.id ?? null };
     });
     return { states, publisher: { settings, user, publication }, existing: new Set(all.map(tableText)) };
@@ -239,7 +239,7 @@ export class TableDiscovery {
 
   async #causeOfSnapshot(
     table: DiscoveredTable,
-    state: CurrentState,
+    state: CurrentTableDefinition,
     earlier: TableFingerprint | undefined,
     hasNewKey: boolean,
   ): Promise<string | undefined> {
@@ -259,7 +259,7 @@ export class TableDiscovery {
     if (earlier === undefined || earlier.id !== table.id) return "it is new";
     if (earlier.entry !== state.entry) return "its entry in the publication is new";
     if (hasNewKey) return this.#context.config["snapshot.on.alter"] ? "its key has changed" : undefined;
-    const alteration = await alterationOf(earlier, state, this.#alterationChecks(table));
+    const alteration = await describeAlteration(earlier, state, this.#alterationChecks(table));
     if (alteration === undefined || this.#context.config["snapshot.on.alter"]) return alteration;
     status.addDifference(
       `The records of ${name} may be outdated, because ${alteration}. Reset the offsets to read it again; with snapshot.on.alter=true that happens by itself.`,
@@ -277,7 +277,7 @@ export class TableDiscovery {
     };
   }
 
-  #remember({ schema, table }: TableName, mark: TableFingerprint, published: Published | undefined): void {
+  #remember({ schema, table }: TableName, mark: TableFingerprint, published: PublicationEntry | undefined): void {
     const key = mark.columns.filter(([position]) => mark.key.includes(position)).map(([, name]) => name);
     const remembered = { schema, table, id: mark.id, key, publishedColumns: published?.columns };
     for (const id of [mark.id, ...mark.partitions.map(([each]) => each)]) this.#remembered.set(id, remembered);
@@ -285,6 +285,6 @@ export class TableDiscovery {
 }
 
 /** Debezium and earlier versions stored no tables. Those that are published count as known. */
-function adopted(state: CurrentState): ReadonlyMap<string, TableFingerprint> {
+function adopted(state: CurrentTableDefinition): ReadonlyMap<string, TableFingerprint> {
   return new Map([[tableText(state.table), fingerprintOf(state, undefined)]]);
 }

@@ -36,14 +36,14 @@ export const removedTableFingerprint: TableFingerprint = {
   partitions: [],
 };
 
-export interface CurrentState {
+export interface CurrentTableDefinition {
   readonly table: TableState;
   readonly columns: readonly CatalogColumn[];
   readonly entry: string | null;
 }
 
 export function fingerprintOf(
-  { table, columns, entry }: CurrentState,
+  { table, columns, entry }: CurrentTableDefinition,
   earlier: TableFingerprint | undefined,
 ): TableFingerprint {
   const isDropped = ([position, name]: ColumnMark): boolean =>
@@ -77,7 +77,7 @@ const textTypeIds: ReadonlySet<number> = new Set([25, 1043]);
 /** Whether the records of existing rows may get other key bytes. `customKey`: the columns in `message.key.columns`. */
 export function isKeyRedefined(
   earlier: TableFingerprint,
-  current: CurrentState,
+  current: CurrentTableDefinition,
   customKey: readonly string[],
 ): boolean {
   const keyOf = ({ columns, key }: TableFingerprint, custom: readonly string[]): readonly ColumnMark[] => {
@@ -107,9 +107,9 @@ export interface AlterationChecks {
  * Describes an ALTER TABLE that may have changed records, for which PostgreSQL sends no changes. Undefined if there was
  * none. After a rewrite any altered column counts, since the catalogue does not show the expression of USING.
  */
-export async function alterationOf(
+export async function describeAlteration(
   earlier: TableFingerprint,
-  current: CurrentState,
+  current: CurrentTableDefinition,
   { isWritten, isEmpty }: AlterationChecks,
 ): Promise<string | undefined> {
   const { table, columns } = current;

@@ -3,10 +3,10 @@ import { findRoot, listColumns, quotedName, quotedTable, tableText } from "../ca
 import type { Database } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
 import type { Tuple } from "../pgoutput.ts";
-import type { Origin } from "../records/change-records.ts";
-import type { TableShape } from "../records/table-shape.ts";
+import type { ChangeOrigin } from "../records/change-records.ts";
+import type { TableMapping } from "../records/table-shape.ts";
 import { rowFilter } from "../replication/publication.ts";
-import type { Shapes } from "./shapes.ts";
+import type { TableMappings } from "./shapes.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
 
 const batchBytesMax = 4 * 1024 * 1024;
@@ -15,19 +15,19 @@ const goneCodes: ReadonlySet<unknown> = new Set(["42P01", "3F000"]);
 
 /** In the order in which they are written. */
 export type SnapshotEntry =
-  | { readonly type: "truncate"; readonly shape: TableShape; readonly origin: Origin }
-  | { readonly type: "row"; readonly shape: TableShape; readonly tuple: Tuple; readonly origin: Origin }
+  | { readonly type: "truncate"; readonly shape: TableMapping; readonly origin: ChangeOrigin }
+  | { readonly type: "row"; readonly shape: TableMapping; readonly tuple: Tuple; readonly origin: ChangeOrigin }
   | { readonly type: "end"; readonly table: string };
 
 type Row = Extract<SnapshotEntry, { type: "row" }>;
 
-export interface SnapshotReading {
+export interface SnapshotContext {
   /** Sees the current state of the database. */
   readonly database: Database;
-  readonly shapes: Shapes;
+  readonly shapes: TableMappings;
   readonly rowsMax: number;
   /** Whether the topic may have earlier rows that this snapshot does not replace. */
-  needsTruncate(shape: TableShape): Promise<boolean>;
+  needsTruncate(shape: TableMapping): Promise<boolean>;
 }
 
 export class TableSnapshot {
@@ -36,7 +36,7 @@ export class TableSnapshot {
   /** Transactions that commit behind this position are not contained. */
   readonly untilLsn: bigint;
   readonly #transaction: Database;
-  readonly #origin: Omit<Origin, "snapshot">;
+  readonly #origin: Omit<ChangeOrigin, "snapshot">;
 
   private constructor(transaction: Database, moment: { visible: string; untilLsn: bigint; us: bigint }) {
     const { visible, untilLsn, us: committedUs } = moment;
@@ -64,11 +64,11 @@ export class TableSnapshot {
    * A table that was altered since the snapshot's start gets no entry. One row is held back until it is known whether it
    * is the last one, since Debezium marks it.
    */
-  async *read(tables: readonly DiscoveredTable[], reading: SnapshotReading): AsyncGenerator<readonly SnapshotEntry[]> {
+  async *read(tables: readonly DiscoveredTable[], reading: SnapshotContext): AsyncGenerator<readonly SnapshotEntry[]> {
     let held: Row | undefined;
     let behindHeld: SnapshotEntry[] = [];
     let isFirst = true;
-    const release = (mark: Origin["snapshot"]): SnapshotEntry[] => {
+    const release = (mark: ChangeOrigin["snapshot"]): SnapshotEntry[] => {
       const others = behindHeld;
       behindHeld = [];
       if (held === undefined) return others;
@@ -104,7 +104,7 @@ export class TableSnapshot {
   }
 
   /** Returns undefined if the table was altered. A table that was rewritten looks empty to an older snapshot. */
-  async #lock(table: DiscoveredTable, { database, shapes }: SnapshotReading): Promise<TableShape | undefined> {
+  async #lock(table: DiscoveredTable, { database, shapes }: SnapshotContext): Promise<TableMapping | undefined> {
     try {
       await this.#transaction.query(`LOCK ${fromOf(table)} IN ACCESS SHARE MODE`);
     } catch (error) {
@@ -118,7 +118,11 @@ export class TableSnapshot {
     return shapes.ofCatalog(table, await listColumns(database, [table.id]));
   }
 
-  async #rowsOf(table: DiscoveredTable, shape: TableShape, rowsMax: number): Promise<AsyncIterable<readonly Tuple[]>> {
+  async #rowsOf(
+    table: DiscoveredTable,
+    shape: TableMapping,
+    rowsMax: number,
+  ): Promise<AsyncIterable<readonly Tuple[]>> {
     const isNeeded = (index: number): boolean => shape.identity.length === 0 || shape.identity.includes(index);
     const columns = shape.columns.map(({ name, codec }, index) =>
       codec || isNeeded(index) ? quotedName(name) : "NULL",

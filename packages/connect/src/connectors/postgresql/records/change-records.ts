@@ -1,11 +1,11 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
 import { integerOf, setField } from "@samsa/values";
 import type { SourceRecord } from "../../../connector/index.ts";
-import type { snapshotMarks } from "../../debezium/envelope-schema.ts";
+import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
 import { tableText } from "../catalog/table-catalog.ts";
 import type { Change, Tuple } from "../pgoutput.ts";
-import { unsentKeyProblem } from "../table-problems.ts";
-import type { ShapedColumn, TableShape } from "./table-shape.ts";
+import { keyNotInReplicaIdentityMessage } from "../table-problems.ts";
+import type { MappedColumn, TableMapping } from "./table-shape.ts";
 
 export interface RecordSettings {
   /** The connector's version. */
@@ -19,8 +19,8 @@ export interface RecordSettings {
   addDifference(text: string): void;
 }
 
-export interface Origin {
-  readonly snapshot: (typeof snapshotMarks)[number];
+export interface ChangeOrigin {
+  readonly snapshot: (typeof snapshotFieldValues)[number];
   /** When the transaction was committed. */
   readonly committedUs: bigint;
   readonly transactionId: number;
@@ -43,17 +43,17 @@ export class ChangeRecords {
     this.#nowMs = nowMs;
   }
 
-  ofSnapshot(shape: TableShape, tuple: Tuple, origin: Origin): SourceRecord {
+  ofSnapshot(shape: TableMapping, tuple: Tuple, origin: ChangeOrigin): SourceRecord {
     return this.#record(shape, "r", { before: null, after: this.#row(shape, tuple) }, origin);
   }
 
   /** Sinks delete all rows that the topic had before. */
-  ofTruncate(shape: TableShape, origin: Origin): SourceRecord {
+  ofTruncate(shape: TableMapping, origin: ChangeOrigin): SourceRecord {
     return { ...this.#record(shape, "t", { before: null, after: null }, origin), key: undefined };
   }
 
   /** One record, or three for an update that changes the key: the old key is deleted, the new one created. */
-  ofChange(shape: TableShape, change: Change, origin: Origin): SourceRecord[] {
+  ofChange(shape: TableMapping, change: Change, origin: ChangeOrigin): SourceRecord[] {
     if (change.type === "insert") {
       return [this.#record(shape, "c", { before: null, after: this.#row(shape, change.after) }, origin)];
     }
@@ -62,7 +62,9 @@ export class ChangeRecords {
     const losesKey = after === null || isKeyChanged(shape, change);
     // An update could have changed the primary key unnoticed. A key that the user has chosen need not be unique.
     if ((losesKey || !shape.hasCustomKey) && shape.columns.some(({ isKey, isInOldRow }) => isKey && !isInOldRow)) {
-      this.#settings.addDifference(`Sinks keep rows that are deleted or get another key: ${unsentKeyProblem(shape)}`);
+      this.#settings.addDifference(
+        `Sinks keep rows that are deleted or get another key: ${keyNotInReplicaIdentityMessage(shape)}`,
+      );
       if (before !== null && after === null) return [this.#deletionWithoutKey(shape, before, origin)];
       return [this.#record(shape, "u", { before: null, after }, origin)];
     }
@@ -71,7 +73,7 @@ export class ChangeRecords {
     return [this.#record(shape, "u", { before: shape.isOldRowWhole ? before : null, after }, origin)];
   }
 
-  #deletion(shape: TableShape, before: Row, origin: Origin): SourceRecord[] {
+  #deletion(shape: TableMapping, before: Row, origin: ChangeOrigin): SourceRecord[] {
     const deletion = this.#record(shape, "d", { before, after: null }, origin);
     // Without a key, compaction could not use a tombstone.
     if (!this.#settings.hasTombstones || deletion.key === undefined) return [deletion];
@@ -79,13 +81,13 @@ export class ChangeRecords {
   }
 
   /** A key is never invented: its unknown columns are null in `before`, and the record has none. */
-  #deletionWithoutKey(shape: TableShape, before: Row, origin: Origin): SourceRecord {
+  #deletionWithoutKey(shape: TableMapping, before: Row, origin: ChangeOrigin): SourceRecord {
     for (const { name, isKey, isInOldRow } of shape.columns) if (isKey && !isInOldRow) setField(before, name, null);
     const record = this.#record(shape, "d", { before, after: null }, origin);
     return { ...record, key: undefined, value: { ...record.value, schema: shape.nullableEnvelope } };
   }
 
-  #keyChange(shape: TableShape, before: Row, after: Row, origin: Origin): SourceRecord[] {
+  #keyChange(shape: TableMapping, before: Row, after: Row, origin: ChangeOrigin): SourceRecord[] {
     const header = (key: string, row: Row) => ({ headers: [{ key, ...keyOf(shape, row) }] });
     const creation = this.#record(shape, "c", { before: null, after }, origin);
     return [
@@ -98,10 +100,10 @@ export class ChangeRecords {
   }
 
   #record(
-    shape: TableShape,
+    shape: TableMapping,
     op: Operation,
     { before, after }: { readonly before: Row | null; readonly after: Row | null },
-    origin: Origin,
+    origin: ChangeOrigin,
   ): SourceRecord {
     const nowMs = this.#nowMs();
     const value = {
@@ -124,7 +126,7 @@ export class ChangeRecords {
     };
   }
 
-  #source(shape: TableShape, { snapshot, committedUs, transactionId, lsn, lastCommitLsn }: Origin): Row {
+  #source(shape: TableMapping, { snapshot, committedUs, transactionId, lsn, lastCommitLsn }: ChangeOrigin): Row {
     const { version, prefix, database } = this.#settings;
     return {
       version,
@@ -147,7 +149,7 @@ export class ChangeRecords {
     };
   }
 
-  #row(shape: TableShape, tuple: Tuple): Row {
+  #row(shape: TableMapping, tuple: Tuple): Row {
     const row: Row = {};
     for (const [index, column] of shape.columns.entries()) {
       if (column.codec === undefined) continue;
@@ -161,7 +163,7 @@ export class ChangeRecords {
   }
 
   /** With REPLICA IDENTITY FULL the whole row is there; otherwise only the columns that identify it. */
-  #oldRow(shape: TableShape, tuple: Tuple): Row {
+  #oldRow(shape: TableMapping, tuple: Tuple): Row {
     const row: Row = {};
     for (const [index, column] of shape.columns.entries()) {
       if (column.codec === undefined) continue;
@@ -174,7 +176,7 @@ export class ChangeRecords {
     return row;
   }
 
-  #value(shape: TableShape, { name, codec, isReselected }: ShapedColumn, text: string | null | undefined): unknown {
+  #value(shape: TableMapping, { name, codec, isReselected }: MappedColumn, text: string | null | undefined): unknown {
     // The row is gone, so a later change deletes it.
     if (text === undefined && isReselected) return null;
     if (text === undefined) return codec && this.#placeholderOf(codec.schema);
@@ -185,7 +187,7 @@ export class ChangeRecords {
     return value;
   }
 
-  #placeholderOf(schema: TableShape["envelope"]): unknown {
+  #placeholderOf(schema: TableMapping["envelope"]): unknown {
     const { placeholder } = this.#settings;
     if (schema.type === "bytes") return Buffer.from(placeholder);
     if (schema.type === "map") return { [placeholder]: placeholder };
@@ -196,10 +198,10 @@ export class ChangeRecords {
   }
 }
 
-const lacksRequired = ({ columns }: TableShape, row: Row | null): boolean =>
+const lacksRequired = ({ columns }: TableMapping, row: Row | null): boolean =>
   row !== null && columns.some(({ name, isRequired }) => isRequired && row[name] === null);
 
-export function isKeyChanged({ columns }: TableShape, change: Change): boolean {
+export function isKeyChanged({ columns }: TableMapping, change: Change): boolean {
   if (change.type !== "update" || change.before === undefined) return false;
   const { before, after } = change;
   return columns.some(
@@ -208,7 +210,7 @@ export function isKeyChanged({ columns }: TableShape, change: Change): boolean {
   );
 }
 
-function keyOf(shape: TableShape, row: Row): { schema: TableShape["keySchema"]; value: unknown } {
+function keyOf(shape: TableMapping, row: Row): { schema: TableMapping["keySchema"]; value: unknown } {
   const value: Row = {};
   for (const { field } of shape.keySchema?.fields ?? []) setField(value, field, row[field]);
   return { schema: shape.keySchema, value };

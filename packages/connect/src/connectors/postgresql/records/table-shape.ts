@@ -2,8 +2,8 @@
 import type { Schema, SchemaField } from "../../../connector/index.ts";
 import { withColumnType } from "../../../connector/types.ts";
 import {
-  columnTypesText,
   envelopeSchema,
+  formatSourceColumns,
   keySchema,
   schemaField,
   sourceField,
@@ -27,7 +27,7 @@ const ownFields: readonly SchemaField[] = [
 const source = sourceField("postgresql", ownFields, false);
 const sourceWithTypes = sourceField("postgresql", ownFields, true);
 
-export interface ShapedColumn extends RowColumn {
+export interface MappedColumn extends RowColumn {
   /** Undefined if the column is left out. */
   readonly codec: Codec | undefined;
   /** Whether it is part of the record's key. */
@@ -38,11 +38,11 @@ export interface ShapedColumn extends RowColumn {
   readonly valueWhenUnknown: unknown;
 }
 
-export interface TableShape extends TableName, RowLayout {
+export interface TableMapping extends TableName, RowLayout {
   /** Of the root if the rows are those of a partition. */
   readonly tableId: number;
   readonly topic: string;
-  readonly columns: readonly ShapedColumn[];
+  readonly columns: readonly MappedColumn[];
   /** Undefined if the table has no key. */
   readonly keySchema: Schema | undefined;
   /** Whether the key is that of `message.key.columns`. */
@@ -56,7 +56,7 @@ export interface TableShape extends TableName, RowLayout {
   readonly columnTypes: string | undefined;
 }
 
-export interface ShapeSettings {
+export interface MappingSettings {
   readonly prefix: string;
   readonly modes: ValueModes;
   /** Whether records without a schema say which types their columns have. */
@@ -74,12 +74,12 @@ export interface ColumnTypes {
   readonly texts: readonly string[];
 }
 
-export function shapeOfTable(
+export function mappingOfTable(
   table: TableName & { readonly tableId: number },
   layout: RowLayout,
   types: ColumnTypes,
-  settings: ShapeSettings,
-): TableShape {
+  settings: MappingSettings,
+): TableMapping {
   const topic = topicName(`${settings.prefix}.${tableText(table)}`);
   const customKey = (settings.keyColumnsOf(tableText(table)) ?? []).flatMap(
     (requested) =>
@@ -88,7 +88,7 @@ export function shapeOfTable(
   const key = customKey.length > 0 ? customKey : layout.key;
   const fields: SchemaField[] = [];
   const columnTypes: [string, string][] = [];
-  const columns = layout.columns.map((column, index): ShapedColumn => {
+  const columns = layout.columns.map((column, index): MappedColumn => {
     const { name, current } = column;
     const isKey = key.includes(name);
     const type = types.byId.get(column.typeId);
@@ -116,12 +116,12 @@ export function shapeOfTable(
     isKeyDeferrable: hasDeferrableKey(columns),
     envelope: envelopeSchema(topic, fields, origin),
     nullableEnvelope: envelopeSchema(topic, nullable, origin),
-    columnTypes: settings.namesTypes ? columnTypesText(columnTypes) : undefined,
+    columnTypes: settings.namesTypes ? formatSourceColumns(columnTypes) : undefined,
   };
 }
 
 /** Whether the record's key is the deferrable primary key, and changes have its old value. */
-function hasDeferrableKey(columns: readonly ShapedColumn[]): boolean {
+function hasDeferrableKey(columns: readonly MappedColumn[]): boolean {
   return (
     columns.some(({ isKey }) => isKey) &&
     columns.every(({ isKey, isInOldRow, current }) => (isKey && isInOldRow) === (current?.isInDeferrableKey === true))

@@ -1,19 +1,19 @@
 /** Drops the slot and the publication of a deleted connector, but nothing that others have created or may use. */
-import { nameInDatabase } from "../../../configuration/samsa-defaults.ts";
+import { toPostgresIdentifier } from "../../../configuration/samsa-defaults.ts";
 import type { SourceContext } from "../../../connector/index.ts";
 import type { Database } from "../connections/database.ts";
 import type { PostgresOffset } from "../position.ts";
-import { type definitions, topicPrefix } from "../settings.ts";
+import { type settingDefinitions, topicPrefix } from "../settings.ts";
 import { Publication } from "./publication.ts";
-import { Slot } from "./slot.ts";
+import { ReplicationSlot } from "./slot.ts";
 
-type Context = Pick<SourceContext<typeof definitions>, "config" | "name" | "logger" | "offsetOf" | "sleep">;
+type Context = Pick<SourceContext<typeof settingDefinitions>, "config" | "name" | "logger" | "offsetOf" | "sleep">;
 
 export async function cleanUp(database: Database, { config, name, logger, offsetOf, sleep }: Context): Promise<void> {
-  const slot = new Slot(database, config["slot.name"]);
+  const slot = new ReplicationSlot(database, config["slot.name"]);
   const offset: PostgresOffset | undefined = offsetOf({ server: topicPrefix(config, name) });
   const hasReadSlot = offset !== undefined && (offset.samsa_slot ?? slot.name) === slot.name;
-  const isOwnSlot = hasReadSlot || slot.name === nameInDatabase(name);
+  const isOwnSlot = hasReadSlot || slot.name === toPostgresIdentifier(name);
   if (isOwnSlot) await slot.drop(name, sleep);
   if ((await slot.state()) !== undefined) {
     logger.warn("The replication slot remains, because it may belong to another connector", { slot: slot.name });
@@ -21,7 +21,7 @@ export async function cleanUp(database: Database, { config, name, logger, offset
   }
   const publication = new Publication(database, config["publication.name"]);
   if (config["publication.autocreate.mode"] === "disabled") return;
-  const hasOwnName = publication.name === nameInDatabase(name);
+  const hasOwnName = publication.name === toPostgresIdentifier(name);
   // Earlier versions wrote no comment. PostgreSQL does not record which slots read a publication.
   const isOwn = hasOwnName || ((await publication.isCreatedBy(name)) && !(await slot.hasOthers()));
   if (isOwn) await publication.drop();

@@ -3,7 +3,7 @@ import { quotedName, quotedTable, type TableName, type TableState } from "../cat
 import type { Database } from "../connections/database.ts";
 
 /** How a table is published. */
-export interface Published {
+export interface PublicationEntry {
   /** Changes when the table leaves the publication and returns, or gets another filter. */
   readonly id: string;
   /** The publication's column list; undefined for all columns. */
@@ -17,7 +17,7 @@ export interface PublicationState {
   readonly omitted: readonly string[];
   readonly isOwned: boolean;
   /** Undefined unless the changes of all its rows are published. */
-  of(table: TableState): Published | undefined;
+  of(table: TableState): PublicationEntry | undefined;
 }
 
 interface PublicationRow {
@@ -115,7 +115,7 @@ function publishedOf(
   publication: PublicationRow,
   tables: ReadonlyMap<number, Entry>,
   schemas: ReadonlyMap<number, Entry>,
-): Published | undefined {
+): PublicationEntry | undefined {
   const whole = publication.isForAllTables ? publication : schemas.get(table.schemaId);
   if (whole !== undefined) return { id: String(whole.id), columns: undefined, filterIds: [] };
   const own = tables.get(table.id);
@@ -135,7 +135,7 @@ function publishedOf(
 export async function rowFilter(
   database: Database,
   table: TableState,
-  published: Published | undefined,
+  published: PublicationEntry | undefined,
 ): Promise<string> {
   if (published === undefined || published.filterIds.length === 0) return "true";
   const filters = await database.query<{ tableId: number; filter: string }>(
@@ -154,7 +154,10 @@ export async function rowFilter(
  * Resolves when all transactions have ended that are running now. Their changes to a table that was published meanwhile
  * are missing in the stream, so the table's snapshot must contain them.
  */
-export async function olderTransactions(database: Database, sleep: (delayMs: number) => Promise<void>): Promise<void> {
+export async function waitForRunningTransactions(
+  database: Database,
+  sleep: (delayMs: number) => Promise<void>,
+): Promise<void> {
   const pollMs = 200;
   // A snapshot's xmax would miss running transactions that are newer than the last one that has ended.
   const [now] = await database.query<{ next: string }>("SELECT pg_current_xact_id()::text AS next");

@@ -28,7 +28,7 @@ interface SlotRow {
 /** How often a slot is checked until its connection has released it. */
 const releaseMs = 50;
 
-export class Slot {
+export class ReplicationSlot {
   readonly name: string;
   readonly #database: Database;
 

@@ -3,11 +3,11 @@ import { ConfigurationRefused, type SourceContext } from "../../../connector/ind
 import { listTables } from "../catalog/table-catalog.ts";
 import type { Database } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
-import { isOwnOffset, type Position, type PostgresOffset, positionOf } from "../position.ts";
-import { type definitions, isTableRead } from "../settings.ts";
-import { identityProblem, publishProblem } from "../table-problems.ts";
-import { olderTransactions, type Publication } from "./publication.ts";
-import type { Slot } from "./slot.ts";
+import { isSamsaOffset, type Position, type PostgresOffset, positionOf } from "../position.ts";
+import { isTableCaptured, type settingDefinitions } from "../settings.ts";
+import { cannotPublishMessage, replicaIdentityMessage } from "../table-problems.ts";
+import { type Publication, waitForRunningTransactions } from "./publication.ts";
+import type { ReplicationSlot } from "./slot.ts";
 
 export const resnapshotHint =
   "To start again with a snapshot of all rows, stop the connector, delete its offsets and resume it.";
@@ -15,11 +15,11 @@ export const resnapshotHint =
 export interface Replication {
   readonly database: Database;
   readonly publication: Publication;
-  readonly slot: Slot;
+  readonly slot: ReplicationSlot;
   readonly user: string;
 }
 
-type Context = SourceContext<typeof definitions>;
+type Context = SourceContext<typeof settingDefinitions>;
 
 /** A standby has the same identity as its primary. Undefined if the user may not read it. */
 export async function databaseIdentity(database: Database): Promise<string | undefined> {
@@ -51,7 +51,7 @@ export async function storedPosition(
       `the replication slot ${slot.name} was dropped, and changes were lost. ${resnapshotHint}`,
     );
   }
-  if (state.isLost || (isOwnOffset(offset) && state.confirmedLsn > position.lsn)) {
+  if (state.isLost || (isSamsaOffset(offset) && state.confirmedLsn > position.lsn)) {
     throw new ConfigurationRefused(
       `the replication slot ${slot.name} no longer has the changes since the last stop. ${resnapshotHint}`,
     );
@@ -66,8 +66,11 @@ export async function storedPosition(
 }
 
 /** Debezium confirms log without changes beyond its offset, so a later slot is no proof of a loss. */
-export async function possibleLoss(slot: Slot, offset: PostgresOffset | undefined): Promise<string | undefined> {
-  if (offset?.lsn === undefined || isOwnOffset(offset)) return undefined;
+export async function possibleLossMessage(
+  slot: ReplicationSlot,
+  offset: PostgresOffset | undefined,
+): Promise<string | undefined> {
+  if (offset?.lsn === undefined || isSamsaOffset(offset)) return undefined;
   const lastLsn = BigInt(Math.max(offset.lsn, offset.lsn_commit ?? 0));
   if (((await slot.state())?.restartLsn ?? 0n) <= lastLsn) return undefined;
   return `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${resnapshotHint}`;
@@ -87,11 +90,14 @@ export async function firstPosition(
   const published = await publication.state();
   if (published === undefined) await publication.create(name);
   const missing = (await listTables(database))
-    .filter(isTableRead(settings))
+    .filter(isTableCaptured(settings))
     .filter((table) => published?.of(table) === undefined)
-    .filter((table) => !identityProblem(table) && !publishProblem(table, { settings, user, publication: published }));
+    .filter(
+      (table) =>
+        !replicaIdentityMessage(table) && !cannotPublishMessage(table, { settings, user, publication: published }),
+    );
   if (missing.length > 0) await publication.add(missing);
-  await olderTransactions(database, sleep);
+  await waitForRunningTransactions(database, sleep);
   // A slot that PostgreSQL has invalidated cannot advance.
   if (state?.isLost) await slot.drop(name, sleep);
   const lsn = state === undefined || state.isLost ? await slot.create() : await slot.advance();

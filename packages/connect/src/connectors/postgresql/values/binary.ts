@@ -1,12 +1,12 @@
 /** bytea, bit strings and points. */
-import { booleanCodec, type Codec, stringCodec, type ValueModes, withLogical } from "./codec.ts";
+import { booleanCodec, type Codec, stringCodec, type ValueModes, withLogicalType } from "./codec.ts";
 
 /** The connection sets `bytea_output` to hex, so the text begins with \x. */
 const hexOf = (text: string): string => text.slice(2);
 const bytesOf = (text: string): Buffer => Buffer.from(hexOf(text), "hex");
 
 const asText = (encoding: "hex" | "base64" | "base64url", read: Codec["read"]): Codec =>
-  withLogical({ ...stringCodec, read }, { kind: "bytes", encoding });
+  withLogicalType({ ...stringCodec, read }, { kind: "bytes", encoding });
 
 export function byteaCodec(modes: ValueModes): Codec {
   switch (modes["binary.handling.mode"]) {

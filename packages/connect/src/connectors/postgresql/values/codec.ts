@@ -32,7 +32,10 @@ export interface ValueModes {
 const plain = (type: Schema["type"], read: Codec["read"]): Codec => ({ schema: { type }, read });
 
 /** The same codec with the column's type, where the schema alone does not say it. */
-export const withLogical = (codec: Codec, logical: Type): Codec => ({ ...codec, schema: { ...codec.schema, logical } });
+export const withLogicalType = (codec: Codec, logical: Type): Codec => ({
+  ...codec,
+  schema: { ...codec.schema, logical },
+});
 
 /** A string with the name of a semantic type. */
 export const semanticStringCodec = (name: string, read: Codec["read"] = (text) => text): Codec => ({

@@ -1,7 +1,7 @@
 /** numeric and money. */
 import { parseDecimal, type Type, twosComplementOf } from "@samsa/values";
 import { logicalNames } from "../../../connector/logical-names.ts";
-import { type Codec, doubleCodec, stringCodec, type ValueModes, withLogical } from "./codec.ts";
+import { type Codec, doubleCodec, stringCodec, type ValueModes, withLogicalType } from "./codec.ts";
 
 const variableScaleSchema: Codec["schema"] = {
   type: "struct",
@@ -21,14 +21,14 @@ export function numericCodec(modifier: number, modes: ValueModes): Codec {
   const mode = modes["decimal.handling.mode"];
   if (mode === "double") return doubleCodec;
   if (modifier < headerBytes) {
-    if (mode === "string") return withLogical(stringCodec, { kind: "numeric", encoding: "text" });
+    if (mode === "string") return withLogicalType(stringCodec, { kind: "numeric", encoding: "text" });
     return { schema: variableScaleSchema, read: variableScale, misfitOf };
   }
   const precision = ((modifier - headerBytes) >> 16) & 0xffff;
   // Eleven bits with a sign, since PostgreSQL 15.
   const scale = (((modifier - headerBytes) & 0x7ff) ^ 1024) - 1024;
   if (mode === "precise") return decimal({ scale: String(scale), "connect.decimal.precision": String(precision) });
-  return withLogical(stringCodec, decimalType(precision, scale));
+  return withLogicalType(stringCodec, decimalType(precision, scale));
 }
 
 /** PostgreSQL also allows a scale below 0 and above the precision. */
@@ -45,7 +45,7 @@ export function moneyCodec(modes: ValueModes): Codec {
   const mode = modes["decimal.handling.mode"];
   if (mode === "double") return { ...doubleCodec, read: (text) => Number(amount(text)) };
   const { schema } = mode === "string" ? stringCodec : decimal({ scale: "2" });
-  return withLogical({ schema, read: amount }, decimalType(19, 2));
+  return withLogicalType({ schema, read: amount }, decimalType(19, 2));
 }
 
 const decimal = (parameters: Readonly<Record<string, string>>): Codec => ({

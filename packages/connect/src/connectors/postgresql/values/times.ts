@@ -3,7 +3,7 @@
  * PostgreSQL's text has one form.
  */
 import { epochDayOf, integerOf, isInRange, multiplyAdd, type TimeType } from "@samsa/values";
-import { type Codec, semanticStringCodec, type ValueModes, withLogical } from "./codec.ts";
+import { type Codec, semanticStringCodec, type ValueModes, withLogicalType } from "./codec.ts";
 
 /** What PostgreSQL has where no precision is declared, and at most. */
 const microsecondDigits = 6;
@@ -19,13 +19,17 @@ function precisionOf(modifier: number): number {
 }
 
 const asText = (name: string, kind: TimeType["kind"], modifier: number, read: Codec["read"]): Codec =>
-  withLogical(semanticStringCodec(name, read), { kind, digits: precisionOf(modifier) <= 3 ? 3 : 6, encoding: "text" });
+  withLogicalType(semanticStringCodec(name, read), {
+    kind,
+    digits: precisionOf(modifier) <= 3 ? 3 : 6,
+    encoding: "text",
+  });
 
 export function dateCodec(modes: ValueModes): Codec {
   const mode = modes["time.precision.mode"];
   if (mode === "isostring") return semanticStringCodec("io.debezium.time.IsoDate", (text) => isoDate(text));
   const name = mode === "connect" ? "org.apache.kafka.connect.data.Date" : "io.debezium.time.Date";
-  return withLogical(integer("int32", name, daysOf), { kind: "date", encoding: "debezium" });
+  return withLogicalType(integer("int32", name, daysOf), { kind: "date", encoding: "debezium" });
 }
 
 /** `infinity` and `-infinity` stay as they are. */
@@ -121,7 +125,7 @@ function epochCodec(name: string, digits: TimeType["digits"]): Codec {
       ? `${text}, which is outside the range of ${name}. Set time.precision.mode=isostring`
       : undefined;
   const codec = { ...integer("int64", name, read), misfitOf };
-  return withLogical(codec, { kind: "timestamp", digits, encoding: "debezium" });
+  return withLogicalType(codec, { kind: "timestamp", digits, encoding: "debezium" });
 }
 
 /** `HH:MM:SS` with up to six digits behind it. 24:00:00 is allowed. */

@@ -1,13 +1,13 @@
 /** Finding and sorting in long lists. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { matcherOf, sortedBy } from "./list-view.ts";
+import { sortedBy, wordFilter } from "./list-view.ts";
 
 test("a list filter matches only if all words occur, in any order and case", () => {
   const texts = ["billing.eu", "billing.us", "reports.EU"];
-  assert.deepEqual(texts.filter(matcherOf("eu bill")), ["billing.eu"]);
-  assert.deepEqual(texts.filter(matcherOf("EU")), ["billing.eu", "reports.EU"]);
-  assert.deepEqual(texts.filter(matcherOf("  ")), texts);
+  assert.deepEqual(texts.filter(wordFilter("eu bill")), ["billing.eu"]);
+  assert.deepEqual(texts.filter(wordFilter("EU")), ["billing.eu", "reports.EU"]);
+  assert.deepEqual(texts.filter(wordFilter("  ")), texts);
 });
 
 test("unknown values are sorted last in both directions", () => {

@@ -35,7 +35,7 @@ export function useListView(defaultValue: Sort, amounts: readonly string[]): Lis
 }
 
 /** Returns a filter for texts that contain all words of `find`, in any order. */
-export function matcherOf(find: string): (text: string) => boolean {
+export function wordFilter(find: string): (text: string) => boolean {
   const words = find.toLowerCase().split(/\s+/).filter(Boolean);
   return (text) => {
     const lower = text.toLowerCase();

@@ -6,7 +6,7 @@ import { type ApiInput, type ApiResult, callApi } from "../api.ts";
 import { ChangeDialog, useMayChange } from "./change-dialog.tsx";
 import { Find } from "./find.tsx";
 import { Labelled } from "./labelled.tsx";
-import { matcherOf, sortedBy, useListView } from "./list-view.ts";
+import { sortedBy, useListView, wordFilter } from "./list-view.ts";
 import { type Column, LongTable } from "./long-table.tsx";
 import { ErrorNotice, Waiting } from "./notices.tsx";
 import { formatConfigSource, formatConfigValue, isOverridden, settingCommand } from "./settings.ts";
@@ -37,7 +37,7 @@ export function SettingsTable({ resource, isStill = false }: SettingsTableProps)
   const view = useListView(ownFirst, []);
   const settings = data ?? noSettings;
   const rows = useMemo(() => {
-    const matches = matcherOf(view.find);
+    const matches = wordFilter(view.find);
     const found = settings.filter((setting) => matches(`${setting.name} ${setting.documentation ?? ""}`));
     const byName = sortedBy(found, (setting) => setting.name, view.sort.by === "name" && view.sort.isDown);
     return view.sort.by === "name" ? byName : sortedBy(byName, (setting) => weightOf(setting, { type, name }), true);

@@ -1,7 +1,7 @@
 /** The figure of chapter 5: Ada and Ben with their clocks, their entries by offset, and the same entries by time. */
 import "./clocks.css";
 import type { ClocksState } from "../../../engine/chapters/clocks.ts";
-import type { ShownRecord } from "../../../engine/index.ts";
+import type { RecordSnapshot } from "../../../engine/index.ts";
 import { HostMap } from "../drawing/host-map.ts";
 import { LogStrip } from "../drawing/log-strip.ts";
 import { button, element, setText } from "../element.ts";
@@ -17,8 +17,8 @@ function timeOfDay(ms: number): string {
 }
 
 function scene(figure: Figure<ClocksState>): HTMLElement {
-  const speaker = ({ key }: ShownRecord): string => (key ?? "").toLowerCase();
-  const spoken = ({ key, timestampMs }: ShownRecord): string => `${key} ${timeOfDay(timestampMs)}`;
+  const speaker = ({ key }: RecordSnapshot): string => (key ?? "").toLowerCase();
+  const spoken = ({ key, timestampMs }: RecordSnapshot): string => `${key} ${timeOfDay(timestampMs)}`;
   const log = new LogStrip({ classOf: speaker, noteOf: spoken });
   const sorted = element("ol", { className: "log sorted" });
   let shown = "";

@@ -1,6 +1,6 @@
 /** The figure of chapter 10: the broker with the orders, the cooks of one group, and Dora of another group. */
 import "./groups.css";
-import type { GroupsState, ShownCook } from "../../../engine/chapters/groups.ts";
+import type { CookView, GroupsState } from "../../../engine/chapters/groups.ts";
 import { HostMap } from "../drawing/host-map.ts";
 import { PartitionRow, partitionNumber } from "../drawing/partition-row.ts";
 import { button, element, setText } from "../element.ts";
@@ -68,7 +68,7 @@ function duty(figure: Figure<GroupsState>, host: string): HTMLElement {
   return element("div", { className: "duty" }, share, work);
 }
 
-function workOf({ host, state, inHand }: ShownCook, finished: number): string {
+function workOf({ host, state, inHand }: CookView, finished: number): string {
   if (state === "frozen") return state;
   if (state === "away") return isCook(host) ? "crashed" : "not here";
   return inHand ?? (isCook(host) ? "waits" : `${finished} read`);

@@ -1,6 +1,6 @@
 /** The figure of chapter 9: lamps that the user switches, the partitions, and a consumer. */
 import "./partitions.css";
-import type { PartitionsState, ShownLamp } from "../../../engine/chapters/partitions.ts";
+import type { LampView, PartitionsState } from "../../../engine/chapters/partitions.ts";
 import { HostMap } from "../drawing/host-map.ts";
 import { PartitionRow } from "../drawing/partition-row.ts";
 import { button, element, setText } from "../element.ts";
@@ -49,7 +49,7 @@ function lamp(figure: Figure<PartitionsState>, name: string): HTMLElement {
   return item;
 }
 
-function opinionOf({ isOn, seemsOn }: ShownLamp): string {
+function opinionOf({ isOn, seemsOn }: LampView): string {
   if (seemsOn === undefined) return "Reader: ?";
   return `${seemsOn === isOn ? "Reader" : "Wrong"}: ${seemsOn ? "on" : "off"}`;
 }

@@ -1,5 +1,5 @@
 /** A map of hosts, the connections between them, and the beetles that carry messages. */
-import type { Frame, ShownMessage } from "../../../engine/index.ts";
+import type { Frame, MessageSnapshot } from "../../../engine/index.ts";
 import { element } from "../element.ts";
 import { isMotionOff } from "../motion.ts";
 import { beetle, shape } from "./beetle.ts";
@@ -67,7 +67,7 @@ export class HostMap {
     else this.#cuts.delete(`${from} ${to}`);
   }
 
-  #move(message: ShownMessage, nowMs: number): void {
+  #move(message: MessageSnapshot, nowMs: number): void {
     const [from, to] = [this.#places[message.from], this.#places[message.to]];
     if (from === undefined || to === undefined) return;
     const carrier = this.#carriers.get(message.id) ?? this.#send(message, gateOf(to) < gateOf(from));
@@ -79,7 +79,7 @@ export class HostMap {
     put(carrier, { x: start + (end - start) * way, y: from.y + (to.y - from.y) * way });
   }
 
-  #send(message: ShownMessage, isLeftwards: boolean): HTMLElement {
+  #send(message: MessageSnapshot, isLeftwards: boolean): HTMLElement {
     const load = element("span", { className: "load" }, this.#loadOf(message));
     const carrier = element("div", { className: "carrier", ariaHidden: "true" }, load, beetle());
     carrier.classList.toggle("leftwards", isLeftwards);
@@ -90,7 +90,7 @@ export class HostMap {
   }
 
   /** The label of the leaf that the beetle carries. */
-  #loadOf({ values, api, isRequest }: ShownMessage): string {
+  #loadOf({ values, api, isRequest }: MessageSnapshot): string {
     const [first] = values;
     if (first !== undefined) return values.length === 1 ? first : `${first} +${values.length - 1}`;
     return isRequest ? (this.#words[api] ?? api) : "✓";

@@ -2,16 +2,16 @@
  * A partition's log as a strip: each entry with its offset, and the place of the next one. The names of consumers are
  * above the entries that they read next.
  */
-import type { ShownRecord, ShownReplica } from "../../../engine/index.ts";
+import type { RecordSnapshot, ReplicaSnapshot } from "../../../engine/index.ts";
 import { button, element, setText } from "../element.ts";
 
 export interface LogStripOptions {
   /** CSS classes of an entry, such as `command` or `swapped`. */
-  readonly classOf?: (record: ShownRecord) => string;
+  readonly classOf?: (record: RecordSnapshot) => string;
   /** The text on an entry; its value by default. */
-  readonly textOf?: (record: ShownRecord) => string;
+  readonly textOf?: (record: RecordSnapshot) => string;
   /** The text below an entry; nothing if it is empty. */
-  readonly noteOf?: (record: ShownRecord) => string;
+  readonly noteOf?: (record: RecordSnapshot) => string;
   /** The names of the consumers. */
   readonly readers?: readonly string[];
   /** Makes each entry a button. */
@@ -48,7 +48,7 @@ export class LogStrip {
     }).observe(this.element);
   }
 
-  show(replica: Pick<ShownReplica, "records" | "logEndOffset"> | undefined, places: ReadersPlaces = {}): void {
+  show(replica: Pick<ReplicaSnapshot, "records" | "logEndOffset"> | undefined, places: ReadersPlaces = {}): void {
     const { classOf = () => "", textOf = ({ value }) => value ?? "nothing", noteOf = () => "" } = this.#options;
     const looks = (replica?.records ?? [])
       .filter(({ isControl }) => !isControl)

@@ -1,6 +1,6 @@
 /** The files of a log, each with its name, its size and its entries. The last one is the active segment. */
 import "./segment-files.css";
-import type { ShownReplica } from "../../../engine/index.ts";
+import type { ReplicaSnapshot } from "../../../engine/index.ts";
 import { element, setText } from "../element.ts";
 import { LogStrip, type LogStripOptions } from "./log-strip.ts";
 
@@ -20,7 +20,7 @@ export class SegmentFiles {
   }
 
   /** `places` has the next offset of each consumer. */
-  show(replica: ShownReplica | undefined, places: Readonly<Record<string, number | undefined>> = {}): void {
+  show(replica: ReplicaSnapshot | undefined, places: Readonly<Record<string, number | undefined>> = {}): void {
     const segments = replica?.segments ?? [];
     for (const [baseOffset, { item }] of this.#files) {
       if (segments.some((segment) => segment.baseOffset === baseOffset)) continue;

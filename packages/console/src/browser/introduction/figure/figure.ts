@@ -4,7 +4,7 @@
  */
 import type { Frame } from "../../../engine/index.ts";
 import { readActions, writeActions } from "../../../engine/reader-action.ts";
-import { addressOfRun, showAddress } from "../address.ts";
+import { runUrlOf, showAddress } from "../address.ts";
 import { figures } from "../chapters/index.ts";
 import { beetle } from "../drawing/beetle.ts";
 import { button, element } from "../element.ts";
@@ -89,7 +89,7 @@ export class FigureElement extends HTMLElement implements Figure<never> {
     const scene = element("div", { className: "scene" }, kind.scene(this));
     const view = element("div", { className: "view" }, caption.element, scene);
     this.replaceChildren(element("div", { className: "starting" }, beetle(), "A broker is starting in your browser …"));
-    const { seed, did } = addressOfRun();
+    const { seed, did } = runUrlOf();
     void player.begin(seed, readActions(did)).then(() => {
       if (player.course.frame === undefined) return;
       this.replaceChildren(view, tasks.element, ran.element, bar.element);

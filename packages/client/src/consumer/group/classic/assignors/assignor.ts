@@ -4,7 +4,7 @@
  */
 import type { TopicPartition } from "../../../../offsets/topic-partition.ts";
 
-export interface AssignedMember {
+export interface AssignorMember {
   readonly id: string;
   readonly instanceId: string | null;
   readonly topics: readonly string[];
@@ -19,14 +19,14 @@ export interface Assignor {
   readonly isCooperative: boolean;
   /** `partitionCounts` has only the topics that exist. */
   assign(
-    members: readonly AssignedMember[],
+    members: readonly AssignorMember[],
     partitionCounts: ReadonlyMap<string, number>,
   ): ReadonlyMap<string, readonly TopicPartition[]>;
 }
 
 /** Static members are sorted by their instance id, so they keep their place when their member id changes. */
-export function inOrder(members: readonly AssignedMember[]): AssignedMember[] {
-  const key = ({ instanceId, id }: AssignedMember): string => instanceId ?? id;
+export function sortMembers(members: readonly AssignorMember[]): AssignorMember[] {
+  const key = ({ instanceId, id }: AssignorMember): string => instanceId ?? id;
   return members.toSorted((a, b) => {
     if ((a.instanceId === null) !== (b.instanceId === null)) return a.instanceId === null ? 1 : -1;
     return key(a) < key(b) ? -1 : 1;
@@ -34,8 +34,8 @@ export function inOrder(members: readonly AssignedMember[]): AssignedMember[] {
 }
 
 /** Returns the members that read each topic, in their order. */
-export function readersByTopic(members: readonly AssignedMember[]): Map<string, AssignedMember[]> {
-  const readers = new Map<string, AssignedMember[]>();
+export function subscribersByTopic(members: readonly AssignorMember[]): Map<string, AssignorMember[]> {
+  const readers = new Map<string, AssignorMember[]>();
   for (const member of members) {
     for (const topic of new Set(member.topics)) {
       const ofTopic = readers.get(topic);
@@ -46,6 +46,6 @@ export function readersByTopic(members: readonly AssignedMember[]): Map<string, 
   return readers;
 }
 
-export function emptyAssignment(members: readonly AssignedMember[]): Map<string, TopicPartition[]> {
+export function emptyAssignment(members: readonly AssignorMember[]): Map<string, TopicPartition[]> {
   return new Map(members.map(({ id }) => [id, []]));
 }

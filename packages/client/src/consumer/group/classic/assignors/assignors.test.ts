@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import type { AssignedMember } from "./assignor.ts";
+import type { AssignorMember } from "./assignor.ts";
 import { cooperativeStickyAssignor } from "./cooperative-sticky.ts";
 import { rangeAssignor } from "./range.ts";
 import { roundRobinAssignor } from "./round-robin.ts";
@@ -19,7 +19,7 @@ for (const assignor of [rangeAssignor, roundRobinAssignor, cooperativeStickyAssi
           return Reflect.get(target, key, receiver);
         },
       });
-    const members: AssignedMember[] = Array.from({ length: 10 }, (_, index) => ({
+    const members: AssignorMember[] = Array.from({ length: 10 }, (_, index) => ({
       id: `member-${index}`,
       instanceId: null,
       topics: ["missing", ...counts.keys()].filter(() => random.integer(3) > 0),

@@ -3,13 +3,13 @@
  * another member is not assigned in this round: its owner gives it up first and joins again.
  */
 import { partitionName, type TopicPartition } from "../../../../offsets/topic-partition.ts";
-import { type AssignedMember, type Assignor, emptyAssignment, inOrder, readersByTopic } from "./assignor.ts";
+import { type Assignor, type AssignorMember, emptyAssignment, sortMembers, subscribersByTopic } from "./assignor.ts";
 
 export const cooperativeStickyAssignor: Assignor = {
   name: "cooperative-sticky",
   isCooperative: true,
   assign(members, partitionCounts) {
-    const sorted = inOrder(members);
+    const sorted = sortMembers(members);
     const owners = ownersOf(sorted, partitionCounts);
     const balance = new Balance(sorted, partitionCounts, owners);
     const assignment = emptyAssignment(members);
@@ -26,7 +26,7 @@ export const cooperativeStickyAssignor: Assignor = {
  * generation neither does.
  */
 function ownersOf(
-  members: readonly AssignedMember[],
+  members: readonly AssignorMember[],
   partitionCounts: ReadonlyMap<string, number>,
 ): ReadonlyMap<string, string> {
   const claims = new Map<string, { readonly id: string; readonly generation: number }>();
@@ -45,20 +45,20 @@ function ownersOf(
 
 interface Placement {
   readonly partition: TopicPartition;
-  member: AssignedMember;
+  member: AssignorMember;
 }
 
 class Balance {
   readonly #placements = new Map<string, Placement>();
   readonly #loads = new Map<string, number>();
-  readonly #readers: ReadonlyMap<string, readonly AssignedMember[]>;
+  readonly #readers: ReadonlyMap<string, readonly AssignorMember[]>;
 
   constructor(
-    members: readonly AssignedMember[],
+    members: readonly AssignorMember[],
     partitionCounts: ReadonlyMap<string, number>,
     owners: ReadonlyMap<string, string>,
   ) {
-    this.#readers = readersByTopic(members);
+    this.#readers = subscribersByTopic(members);
     const byId = new Map(members.map((member) => [member.id, member]));
     const free: TopicPartition[] = [];
     for (const [topic, count] of partitionCounts) {
@@ -91,24 +91,24 @@ class Balance {
     return this.#placements;
   }
 
-  #put(partition: TopicPartition, member: AssignedMember): void {
+  #put(partition: TopicPartition, member: AssignorMember): void {
     this.#placements.set(partitionName(partition), { partition, member });
     this.#add(member, 1);
   }
 
-  #add({ id }: AssignedMember, count: number): void {
+  #add({ id }: AssignorMember, count: number): void {
     this.#loads.set(id, (this.#loads.get(id) ?? 0) + count);
   }
 
-  #loadOf({ id }: AssignedMember): number {
+  #loadOf({ id }: AssignorMember): number {
     return this.#loads.get(id) ?? 0;
   }
 
-  #readersOf({ topic }: TopicPartition): readonly AssignedMember[] {
+  #readersOf({ topic }: TopicPartition): readonly AssignorMember[] {
     return this.#readers.get(topic) ?? [];
   }
 
-  #leastLoaded(partition: TopicPartition): AssignedMember {
+  #leastLoaded(partition: TopicPartition): AssignorMember {
     return this.#readersOf(partition).reduce((least, member) =>
       this.#loadOf(member) < this.#loadOf(least) ? member : least,
     );

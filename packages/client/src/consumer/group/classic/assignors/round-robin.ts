@@ -1,18 +1,18 @@
 /** Gives all partitions to the members in turn, topic by topic. */
-import { type AssignedMember, type Assignor, emptyAssignment, inOrder, readersByTopic } from "./assignor.ts";
+import { type Assignor, type AssignorMember, emptyAssignment, sortMembers, subscribersByTopic } from "./assignor.ts";
 
 export const roundRobinAssignor: Assignor = {
   name: "roundrobin",
   isCooperative: false,
   assign(members, partitionCounts) {
     const assignment = emptyAssignment(members);
-    const sorted = inOrder(members);
-    const readersOf = readersByTopic(sorted);
+    const sorted = sortMembers(members);
+    const readersOf = subscribersByTopic(sorted);
     let turn = 0;
     for (const [topic, count] of [...partitionCounts].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
       const readers = new Set(readersOf.get(topic));
       for (let partition = 0; readers.size > 0 && partition < count; partition++) {
-        while (!readers.has(sorted[turn % sorted.length] as AssignedMember)) turn++;
+        while (!readers.has(sorted[turn % sorted.length] as AssignorMember)) turn++;
         assignment.get(sorted[turn++ % sorted.length]?.id ?? "")?.push({ topic, partition });
       }
     }

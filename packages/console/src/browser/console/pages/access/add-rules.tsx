@@ -4,7 +4,7 @@ import { useState } from "react";
 import { callApi } from "../../api.ts";
 import { ChangeDialog } from "../../parts/change-dialog.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
-import { newRules, type RuleForm, tasks } from "./new-rules.ts";
+import { aclPresets, newRules, type RuleForm } from "./new-rules.ts";
 import { formatRule, operationArgument, operations, resourceTypes } from "./rule-words.ts";
 
 interface AddRulesProps {
@@ -50,7 +50,7 @@ export function AddRules({ form: first, close }: AddRulesProps) {
         <input {...field("user")} placeholder="alice" autoComplete="off" spellCheck={false} />
       </Labelled>
       <Labelled title="Permission for">
-        <select {...field("task")}>{choices(tasks)}</select>
+        <select {...field("task")}>{choices(aclPresets)}</select>
       </Labelled>
       {task === "other" && (
         <div className="side-by-side">

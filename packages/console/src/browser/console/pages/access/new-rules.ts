@@ -10,17 +10,17 @@ import {
 } from "./rule-words.ts";
 
 /** Consuming and producing take several ACLs, as with `samsa acls add --consumer`. */
-export const tasks = {
+export const aclPresets = {
   consume: "consume from a topic",
   produce: "produce to a topic",
   other: "a single operation",
 } as const;
 
-export type Task = keyof typeof tasks;
+export type AclPreset = keyof typeof aclPresets;
 
 export interface RuleForm {
   readonly user: string;
-  readonly task: Task;
+  readonly task: AclPreset;
   /** The name of the topic, or of the resource. */
   readonly name: string;
   /** Only for `consume`: the groups in which the user may read. */

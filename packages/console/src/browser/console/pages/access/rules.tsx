@@ -4,7 +4,7 @@ import { useMemo, useState } from "react";
 import { type ApiResult, callApi } from "../../api.ts";
 import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
 import { Find } from "../../parts/find.tsx";
-import { matcherOf, sortedBy, useListView } from "../../parts/list-view.ts";
+import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { Waiting } from "../../parts/notices.tsx";
 import {
@@ -27,7 +27,7 @@ export function Rules({ rules: data }: { readonly rules: ApiResult<"listRules"> 
   const [removed, setRemoved] = useState<Rule>();
   const rules = data ?? noRules;
   const rows = useMemo(() => {
-    const matches = matcherOf(view.find);
+    const matches = wordFilter(view.find);
     const values = { user: ({ principal }: Rule) => userOf(principal), on: formatResource };
     const found = rules.filter((rule) => matches(`${rule.principal} ${formatRule(rule)}`));
     return sortedBy(found, values[view.sort.by as keyof typeof values] ?? values.user, view.sort.isDown);

@@ -10,7 +10,7 @@ import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { useDetails } from "../../parts/details.ts";
 import { Find } from "../../parts/find.tsx";
-import { matcherOf, useListView } from "../../parts/list-view.ts";
+import { useListView, wordFilter } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { type Placement, replicasOn, stateLabels, unhealthyFirst } from "./placement.ts";
@@ -42,7 +42,7 @@ export function Replicas({ brokers }: { readonly brokers: readonly Broker[] }) {
   const shown = useMemo(() => brokers.slice(from, from + brokersAtOnce), [brokers, from]);
   const topics = response.data ?? noTopics;
   const rows = useMemo(() => {
-    const matches = matcherOf(view.find);
+    const matches = wordFilter(view.find);
     return unhealthyFirst(topics.filter(({ name }) => matches(name)));
   }, [topics, view.find]);
   const columns = useMemo(() => columnsWith(shown, details), [shown, details]);

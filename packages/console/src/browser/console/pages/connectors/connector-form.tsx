@@ -7,7 +7,7 @@ import { ClusterCommand } from "../../parts/cluster-command.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
 import { ErrorNotice, type Refusal, Waiting } from "../../parts/notices.tsx";
 import "./connectors.css";
-import { type ConnectorConfig, connectorRequest, formOf } from "./connector-input.ts";
+import { type ConnectorConfig, connectorFormOf, connectorRequest } from "./connector-input.ts";
 import { type Setting, SettingField } from "./setting-field.tsx";
 
 /** They have fields of their own. */
@@ -38,7 +38,7 @@ interface FieldsProps {
 }
 
 function Fields({ plugin, settings, edited }: FieldsProps) {
-  const [start] = useState(() => formOf(edited, settings));
+  const [start] = useState(() => connectorFormOf(edited, settings));
   const [name, setName] = useState(start.name);
   const [values, setValues] = useState(start.values);
   const [others, setOthers] = useState(start.others);

@@ -1,7 +1,7 @@
 /** What the form of a connector sends, and the command that it shows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { connectorRequest, formOf } from "./connector-input.ts";
+import { connectorFormOf, connectorRequest } from "./connector-input.ts";
 import type { Setting } from "./setting-field.tsx";
 
 const known = [{ name: "url", type: "PASSWORD" }] as unknown as readonly Setting[];
@@ -28,7 +28,7 @@ test("connector settings survive a round trip through the form, and passwords ar
   const settings = { "key.prefix": "a", "transforms.route.regex": "a=b" };
   const edited = { connector: "shop", plugin: "redis", settings, kept: ["url"] };
   const fields = [...known, { name: "key.prefix", type: "STRING" }] as unknown as readonly Setting[];
-  const start = formOf(edited, fields);
+  const start = connectorFormOf(edited, fields);
   assert.deepEqual(start, { name: "shop", values: { "key.prefix": "a" }, others: "transforms.route.regex=a=b" });
   const { input, command } = connectorRequest({ ...start, plugin: "redis", kept: edited.kept }, fields);
   assert.deepEqual(input, { ...edited, passwords: {} });

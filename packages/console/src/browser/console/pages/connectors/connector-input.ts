@@ -22,7 +22,10 @@ interface ConnectorRequest {
 }
 
 /** The form with the settings of a connector; an empty one if there is none. */
-export function formOf(edited: ConnectorConfig | undefined, known: readonly Setting[]): Omit<Form, "plugin" | "kept"> {
+export function connectorFormOf(
+  edited: ConnectorConfig | undefined,
+  known: readonly Setting[],
+): Omit<Form, "plugin" | "kept"> {
   const { connector: name = "", settings = {} } = edited ?? {};
   const fields = new Set(known.map((setting) => setting.name));
   const given = Object.entries(settings);

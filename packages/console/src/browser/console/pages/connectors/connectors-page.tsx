@@ -6,7 +6,7 @@ import { useMayChange } from "../../parts/change-dialog.tsx";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { Find } from "../../parts/find.tsx";
 import { Heading } from "../../parts/heading.tsx";
-import { matcherOf, sortedBy, useListView } from "../../parts/list-view.ts";
+import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { type Action, actions, ChangeConnector } from "./change-connector.tsx";
@@ -54,7 +54,7 @@ function Connectors() {
   const [change, setChange] = useState<Change>();
   const connectors = data ?? noConnectors;
   const rows = useMemo(() => {
-    const matches = matcherOf(view.find);
+    const matches = wordFilter(view.find);
     const found = connectors.filter(({ name, type, state }) => matches(`${name} ${type} ${state}`));
     const values = {
       name: nameOf,

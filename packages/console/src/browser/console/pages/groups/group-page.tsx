@@ -14,14 +14,14 @@ import {
   formatForecast,
   formatTrend,
   type GroupProgress,
+  GroupStateBadge,
   groupCommand,
   groupPath,
   nameInAddress,
   records,
-  StateMark,
 } from "./group-words.tsx";
-import { SharedRecords } from "./shared-records.tsx";
-import { type CountedLag, partitionName, useTrueLags } from "./true-lags.ts";
+import { ShareGroupRecordStates } from "./shared-records.tsx";
+import { type ExactLag, partitionName, useExactLags } from "./true-lags.ts";
 import { lastReset } from "./undo.ts";
 import { UndoReset } from "./undo-reset.tsx";
 import "./groups.css";
@@ -50,7 +50,8 @@ function About({ group }: { readonly group: NonNullable<GroupProgress["group"]> 
   const { type, state, members, assignor, coordinator } = group;
   return (
     <>
-      <StateMark state={state} /> A {type} group with {members.length === 0 ? "no" : formatCount(members.length)} member
+      <GroupStateBadge state={state} /> A {type} group with {members.length === 0 ? "no" : formatCount(members.length)}{" "}
+      member
       {members.length === 1 ? "" : "s"}
       {assignor !== "" && `, assignor ${assignor}`}, coordinated by broker {coordinator.id}.
     </>
@@ -101,7 +102,7 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
     const byName = sortedBy(partitions, values.name, false);
     return sortedBy(byName, values[view.sort.by as keyof typeof values] ?? values.lag, view.sort.isDown);
   }, [partitions, view.sort.by, view.sort.isDown]);
-  const { details: trueLags, onShown } = useTrueLags(partitions);
+  const { details: trueLags, onShown } = useExactLags(partitions);
   const columns = useMemo(
     () => columnsOf(partitions, isShared ? undefined : trueLags),
     [partitions, trueLags, isShared],
@@ -132,7 +133,7 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
           <dd>{outlook === null ? <span className="quiet">measuring …</span> : formatForecast(outlook)}</dd>
         </div>
       </dl>
-      {isShared && <SharedRecords partitions={partitions} />}
+      {isShared && <ShareGroupRecordStates partitions={partitions} />}
       <Assignment name={name} state={state} />
       <h2 className="section">Partitions</h2>
       {partitions.length === 0 ? (
@@ -157,7 +158,7 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
 function columnsOf(
   partitions: readonly Partition[],
   /** Undefined for share groups, whose lag has only unfinished records. */
-  trueLags: ReadonlyMap<string, CountedLag> | undefined,
+  trueLags: ReadonlyMap<string, ExactLag> | undefined,
 ): readonly Column<Partition>[] {
   const most = Math.max(1, ...partitions.map(({ lag }) => lag ?? 0));
   const amount = (value: number | null) => (value === null ? "–" : formatCount(value));
@@ -210,7 +211,7 @@ const sharedColumns: readonly Column<Partition>[] = (["acquired", "redelivered",
 }));
 
 /** Kafka's lag counts offsets, and not every offset has a readable record. */
-function ReadableRecords({ lag, counted }: { readonly lag: number | null; readonly counted: CountedLag | undefined }) {
+function ReadableRecords({ lag, counted }: { readonly lag: number | null; readonly counted: ExactLag | undefined }) {
   if (lag === null) return "–";
   if (lag === 0) return "0";
   if (counted === undefined) return "";

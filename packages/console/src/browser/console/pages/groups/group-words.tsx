@@ -27,7 +27,7 @@ const looks: Readonly<Record<string, string>> = {
   NotReady: "mark bad",
 };
 
-export function StateMark({ state }: { readonly state: string }) {
+export function GroupStateBadge({ state }: { readonly state: string }) {
   return <span className={looks[state] ?? "mark"}>{state === "" ? "Unknown" : state}</span>;
 }
 

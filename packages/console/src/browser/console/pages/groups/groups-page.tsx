@@ -7,10 +7,10 @@ import { type ApiResult, callApi } from "../../api.ts";
 import { useDetails } from "../../parts/details.ts";
 import { Find } from "../../parts/find.tsx";
 import { Heading } from "../../parts/heading.tsx";
-import { matcherOf, sortedBy, useListView } from "../../parts/list-view.ts";
+import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { groupPath, StateMark } from "./group-words.tsx";
+import { GroupStateBadge, groupPath } from "./group-words.tsx";
 import "./groups.css";
 import { useAllLags } from "./all-lags.ts";
 
@@ -32,7 +32,7 @@ export function GroupsPage() {
   const groups = data?.groups ?? noGroups;
   const { lags, isWhole } = useAllLags(view.sort.by === "lag" ? groups : noGroups);
   const found = useMemo(() => {
-    const matches = matcherOf(view.find);
+    const matches = wordFilter(view.find);
     return groups.filter(({ name, state, type }) => matches(`${name} ${state} ${type}`));
   }, [groups, view.find]);
   const rows = useMemo(() => {
@@ -87,7 +87,7 @@ function columnsWith(measured: ReadonlyMap<string, Measured>): Column<Listed>[] 
       sortName: "name",
       cell: ({ name }) => <Link href={groupPath(name)}>{name}</Link>,
     },
-    { title: "State", width: "8rem", sortName: "state", cell: ({ state }) => <StateMark state={state} /> },
+    { title: "State", width: "8rem", sortName: "state", cell: ({ state }) => <GroupStateBadge state={state} /> },
     { title: "Type", width: "5.5rem", sortName: "type", cell: typeOf },
     { title: "Members", width: "5rem", isAmount: true, cell: ({ name }) => amount(measured.get(name)?.members) },
     {

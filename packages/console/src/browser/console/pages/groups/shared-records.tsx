@@ -2,7 +2,7 @@
 import { formatCount } from "../../../look/format.ts";
 import type { GroupProgress } from "./group-words.tsx";
 
-export function SharedRecords({ partitions }: Pick<GroupProgress, "partitions">) {
+export function ShareGroupRecordStates({ partitions }: Pick<GroupProgress, "partitions">) {
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
   const known = partitions.flatMap(({ shared, lag: unfinished }) =>
     shared === null ? [] : [{ ...shared, unfinished }],

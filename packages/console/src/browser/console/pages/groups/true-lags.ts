@@ -4,18 +4,18 @@ import { type ApiResult, callApi } from "../../api.ts";
 import { useDetails } from "../../parts/details.ts";
 import type { GroupProgress } from "./group-words.tsx";
 
-export type CountedLag = ApiResult<"countLag">[number];
+export type ExactLag = ApiResult<"countLag">[number];
 type Partition = GroupProgress["partitions"][number];
 
 export const partitionName = ({ topic, partition }: Pick<Partition, "topic" | "partition">): string =>
   `${topic}-${partition}`;
 
 interface TrueLags {
-  readonly details: ReadonlyMap<string, CountedLag>;
+  readonly details: ReadonlyMap<string, ExactLag>;
   readonly onShown: (rows: readonly Partition[]) => void;
 }
 
-export function useTrueLags(partitions: readonly Partition[]): TrueLags {
+export function useExactLags(partitions: readonly Partition[]): TrueLags {
   const newest = useRef(partitions);
   newest.current = partitions;
   const count = useCallback((names: string[], signal: AbortSignal) => {

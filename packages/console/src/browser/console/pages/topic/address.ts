@@ -15,7 +15,7 @@ export type AddressParts = Readonly<
 export function formatLogPosition(place: LogPosition): string {
   if (typeof place === "string") return place;
   if ("time" in place) return `time:${place.time}`;
-  return "partition" in place ? recordText(place) : `offset:${place.offset}`;
+  return "partition" in place ? formatRecordLocation(place) : `offset:${place.offset}`;
 }
 
 export function parseLogPosition(text: string | null): LogPosition {
@@ -25,7 +25,7 @@ export function parseLogPosition(text: string | null): LogPosition {
   return name === "offset" ? { offset: Number(amount) } : { partition: Number(name), offset: Number(amount) };
 }
 
-export function recordText({ partition, offset }: RecordLocation): string {
+export function formatRecordLocation({ partition, offset }: RecordLocation): string {
   return `${partition}:${offset}`;
 }
 

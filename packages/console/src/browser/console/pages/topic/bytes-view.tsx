@@ -1,11 +1,11 @@
 /** The bytes of a key, a value or a header, decoded with the detected type or the one that the user has chosen. */
 import { useMemo, useState } from "react";
-import type { ShownBytes } from "../../../../server/records/record-value.ts";
+import type { BytesPreview } from "../../../../server/records/record-value.ts";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { type JsonToken, jsonTokens } from "./json-text.ts";
-import { MarkedText } from "./marked-text.tsx";
-import { markedText, textParts } from "./record-text.ts";
+import { TextWithControlCharacters } from "./marked-text.tsx";
+import { markControlCharacters, textParts } from "./record-text.ts";
 import {
   bytesOf,
   guessKind,
@@ -19,7 +19,7 @@ import {
 
 interface BytesViewProps {
   readonly title: string;
-  readonly bytes: ShownBytes | null;
+  readonly bytes: BytesPreview | null;
   /** The text that is shown for null. */
   readonly missing: string;
   /** The URL of the complete bytes. */
@@ -112,9 +112,9 @@ function Content({ bytes, kind, isWhole }: { bytes: Uint8Array; kind: ValueKind;
   if (kind !== "json" && kind !== "text") return numberText(bytes, kind);
   const text = textOf(bytes, isWhole);
   const tokens = kind === "json" && text !== undefined ? jsonTokens(text, isWhole) : undefined;
-  if (tokens === undefined) return <MarkedText parts={textParts(bytes)} />;
+  if (tokens === undefined) return <TextWithControlCharacters parts={textParts(bytes)} />;
   if (tokens.length > colouredTokensMax)
-    return <MarkedText parts={markedText(tokens.map((token) => token.text).join(""))} />;
+    return <TextWithControlCharacters parts={markControlCharacters(tokens.map((token) => token.text).join(""))} />;
   return tokens.map((token, at) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: the words of one value never move
     <JsonWord key={at} token={token} />
@@ -125,7 +125,7 @@ function JsonWord({ token: { kind, text } }: { readonly token: JsonToken }) {
   if (kind === "sign") return text;
   return (
     <span className={`json-${kind}`}>
-      <MarkedText parts={markedText(text)} />
+      <TextWithControlCharacters parts={markControlCharacters(text)} />
     </span>
   );
 }

@@ -1,12 +1,12 @@
 /** Which records are saved or copied: all that match the search, or the newest of them. */
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import type { Selection } from "../../../../server/selection/chosen-records.ts";
+import type { Selection } from "../../../../server/selection/selected-records.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { formatLogPosition } from "./address.ts";
 import { formatTime } from "./format-time.ts";
 import { queryInput, type Search } from "./search-query.ts";
-import { startOf } from "./use-search.ts";
+import { searchStartPositions } from "./use-search.ts";
 import type { TopicAddress } from "./use-topic-address.ts";
 
 interface ChosenRecordsOptions {
@@ -20,13 +20,13 @@ const defaultCount = 1000;
 const countMax = 1_000_000;
 
 /** Returns the selection for the server, when it is known, and the fields that change it. */
-export function useChosenRecords({ topic, partitions, address: { at, search } }: ChosenRecordsOptions) {
+export function useRecordSelection({ topic, partitions, address: { at, search } }: ChosenRecordsOptions) {
   const [newest, setNewest] = useState<number>();
   const [isWhole, setWhole] = useState(search === undefined);
   const place = isWhole ? "start" : at;
   const { data: from, error } = useQuery({
     queryKey: ["selection", topic, partitions, formatLogPosition(place)],
-    queryFn: () => startOf(topic, place, partitions),
+    queryFn: () => searchStartPositions(topic, place, partitions),
   });
   const selection: Selection | undefined = from && {
     topic,

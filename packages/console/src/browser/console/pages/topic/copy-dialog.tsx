@@ -6,7 +6,7 @@ import { formatCount } from "../../../look/format.ts";
 import { followJob } from "../../live.ts";
 import { Dialog } from "../../parts/dialog.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
-import { useChosenRecords } from "./chosen-records.tsx";
+import { useRecordSelection } from "./chosen-records.tsx";
 import { TopicField } from "./topic-field.tsx";
 import type { TopicAddress } from "./use-topic-address.ts";
 
@@ -18,7 +18,7 @@ interface CopyDialogProps {
 }
 
 export function CopyDialog({ topic, partitions, address, close }: CopyDialogProps) {
-  const { selection, fields } = useChosenRecords({ topic, partitions, address });
+  const { selection, fields } = useRecordSelection({ topic, partitions, address });
   const [to, setTo] = useState("");
   const [keepsPartition, setKeepsPartition] = useState(false);
   const [keepsTime, setKeepsTime] = useState(false);

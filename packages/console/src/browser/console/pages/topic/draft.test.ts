@@ -1,7 +1,7 @@
 /** A record that is written on the page arrives unchanged. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { commandOf, type Draft, draftBySchema, draftPart, emptyDraft, encodedPart } from "./draft.ts";
+import { commandOf, type Draft, draftFromSchemaValue, draftPart, emptyDraft, encodedPart } from "./draft.ts";
 
 const text = (value: string) => ({ kind: "text", text: value }) as const;
 
@@ -47,8 +47,8 @@ test("a value with a schema becomes a JSON draft, unless it is truncated or its 
     size: 6,
     bySchema: { text, schema: "orders-value version 1" },
   });
-  assert.deepEqual(draftBySchema(shown('{"id":7}'), []), { kind: "schema", text: '{"id":7}' });
-  assert.equal(draftBySchema(shown('{"id":7'), []), undefined);
-  assert.equal(draftBySchema(shown('{"id":7}'), [{ name: "__value_schema_id", value: null }]), undefined);
-  assert.equal(draftBySchema({ base64: "YQ==", size: 1 }, []), undefined);
+  assert.deepEqual(draftFromSchemaValue(shown('{"id":7}'), []), { kind: "schema", text: '{"id":7}' });
+  assert.equal(draftFromSchemaValue(shown('{"id":7'), []), undefined);
+  assert.equal(draftFromSchemaValue(shown('{"id":7}'), [{ name: "__value_schema_id", value: null }]), undefined);
+  assert.equal(draftFromSchemaValue({ base64: "YQ==", size: 1 }, []), undefined);
 });

@@ -1,6 +1,6 @@
 /** A record that is being edited on the page, and the command that produces the same record. */
-import type { ShownBytes } from "../../../../server/records/record-value.ts";
-import type { ShownHeader } from "../../../../server/records/shown-record.ts";
+import type { BytesPreview } from "../../../../server/records/record-value.ts";
+import type { HeaderDto } from "../../../../server/records/to-record-dto.ts";
 import { findJsonError, type JsonSyntaxError } from "./json-error.ts";
 import { guessKind, textOf } from "./value-kinds.ts";
 
@@ -35,7 +35,7 @@ export function draftPart(bytes: Uint8Array | null): DraftPart {
 }
 
 /** Returns undefined if the record names the schema in a header, or if the text is cut. */
-export function draftBySchema(bytes: ShownBytes | null, headers: readonly ShownHeader[]): DraftPart | undefined {
+export function draftFromSchemaValue(bytes: BytesPreview | null, headers: readonly HeaderDto[]): DraftPart | undefined {
   const text = bytes?.bySchema?.text;
   if (text === undefined || headers.some(({ name }) => /^__(key|value)_schema_id$/.test(name))) return undefined;
   return findJsonError(text) === undefined ? { kind: "schema", text } : undefined;

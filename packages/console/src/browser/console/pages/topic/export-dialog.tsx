@@ -2,7 +2,7 @@
 import type { ExportInput } from "../../../../server/selection/export-download.ts";
 import { Dialog } from "../../parts/dialog.tsx";
 import { root } from "../../root.ts";
-import { useChosenRecords } from "./chosen-records.tsx";
+import { useRecordSelection } from "./chosen-records.tsx";
 import type { TopicAddress } from "./use-topic-address.ts";
 
 interface ExportDialogProps {
@@ -15,7 +15,7 @@ interface ExportDialogProps {
 const formats = { jsonl: "JSON Lines", csv: "CSV" } as const;
 
 export function ExportDialog({ topic, partitions, address, close }: ExportDialogProps) {
-  const { selection, fields } = useChosenRecords({ topic, partitions, address });
+  const { selection, fields } = useRecordSelection({ topic, partitions, address });
   const addressOf = (format: ExportInput["format"]): string => {
     const input = { ...selection, format };
     return `${root}/export?input=${encodeURIComponent(JSON.stringify(input))}`;

@@ -1,7 +1,7 @@
 /** The time axis agrees with the offsets at its times. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { arrivalsOf, offsetsNear, positionsAt, timesOf } from "./history.ts";
+import { interpolateOffsets, positionsAtRecordCount, recordsPerInterval, sampleTimestamps } from "./history.ts";
 
 const at = (time: number, ...offsets: number[]) => ({
   time,
@@ -10,34 +10,34 @@ const at = (time: number, ...offsets: number[]) => ({
 const history = [at(1000, 0, 50), at(2000, 100, 50), at(3000, 100, 70)];
 
 test("the history's sample times span from the oldest record to now, with fewer samples for many partitions", () => {
-  const few = timesOf(1000, 61_000, 1);
+  const few = sampleTimestamps(1000, 61_000, 1);
   assert.deepEqual([few[0], few[1], few.at(-1), few.length], [1000, 2000, 61_000, 61]);
-  assert.equal(timesOf(0, 1000, 400).length, 7);
-  assert.ok(timesOf(5, 5, 3).every((time) => time >= 5 && time <= 6));
+  assert.equal(sampleTimestamps(0, 1000, 400).length, 7);
+  assert.ok(sampleTimestamps(5, 5, 3).every((time) => time >= 5 && time <= 6));
 });
 
 test("the history counts new records across all partitions", () => {
-  assert.deepEqual(arrivalsOf(history), [100, 20]);
-  assert.deepEqual(arrivalsOf([]), []);
+  assert.deepEqual(recordsPerInterval(history), [100, 20]);
+  assert.deepEqual(recordsPerInterval([]), []);
 });
 
 test("offsets are interpolated between two sampled times, and clamped outside them", () => {
   assert.deepEqual(
-    [...offsetsNear(history, 1500)],
+    [...interpolateOffsets(history, 1500)],
     [
       [0, 50],
       [1, 50],
     ],
   );
-  assert.deepEqual([...offsetsNear(history, 10)].at(0), [0, 0]);
+  assert.deepEqual([...interpolateOffsets(history, 10)].at(0), [0, 0]);
   assert.deepEqual(
-    [...offsetsNear(history, 9000)],
+    [...interpolateOffsets(history, 9000)],
     [
       [0, 100],
       [1, 70],
     ],
   );
-  assert.equal(offsetsNear([], 5).size, 0);
+  assert.equal(interpolateOffsets([], 5).size, 0);
 });
 
 test("jumping to a distant row uses one timestamp for all partitions", () => {
@@ -45,14 +45,14 @@ test("jumping to a distant row uses one timestamp for all partitions", () => {
     [0, { start: 0, end: 120 }],
     [1, { start: 50, end: 70 }],
   ]);
-  const offsets = (count: number) => positionsAt(history, bounds, count).map(({ offset }) => offset);
+  const offsets = (count: number) => positionsAtRecordCount(history, bounds, count).map(({ offset }) => offset);
   assert.deepEqual(offsets(0), [0, 50]);
   assert.deepEqual(offsets(50), [50, 50]);
   assert.deepEqual(offsets(110), [100, 60]);
   assert.deepEqual(offsets(140), [120, 70]);
-  assert.deepEqual(positionsAt([], bounds, 70), [
+  assert.deepEqual(positionsAtRecordCount([], bounds, 70), [
     { partition: 0, offset: 60 },
     { partition: 1, offset: 60 },
   ]);
-  assert.deepEqual(positionsAt([], new Map(), 5), []);
+  assert.deepEqual(positionsAtRecordCount([], new Map(), 5), []);
 });

@@ -1,6 +1,6 @@
 /** The history of a topic: the number of records over time, and the offsets of its partitions at any time. */
 import type { OffsetsAtTime } from "../../../../server/operations/offsets-at-time.ts";
-import type { Position } from "../../../../server/records/shown-record.ts";
+import type { Position } from "../../../../server/records/to-record-dto.ts";
 import type { Bounds } from "./rows.ts";
 
 /** Each interval takes the brokers one index lookup for each partition. */
@@ -9,14 +9,14 @@ const slicesMax = 60;
 const slicesMin = 6;
 
 /** The times at which offsets are looked up, from the oldest record to now. */
-export function timesOf(oldest: number, now: number, partitions: number): number[] {
+export function sampleTimestamps(oldest: number, now: number, partitions: number): number[] {
   const slices = Math.max(slicesMin, Math.min(slicesMax, Math.floor(lookupsMax / Math.max(1, partitions))));
   const length = Math.max(1, now - oldest) / slices;
   return Array.from({ length: slices + 1 }, (_, at) => Math.floor(oldest + at * length));
 }
 
 /** The number of records between each time and the next. */
-export function arrivalsOf(history: readonly OffsetsAtTime[]): number[] {
+export function recordsPerInterval(history: readonly OffsetsAtTime[]): number[] {
   const sums = history.map(({ offsets }) => offsets.reduce((sum, { offset }) => sum + offset, 0));
   return sums.slice(1).map((sum, at) => Math.max(0, sum - (sums[at] ?? 0)));
 }
@@ -25,7 +25,7 @@ export function arrivalsOf(history: readonly OffsetsAtTime[]): number[] {
  * Interpolates the offsets at a time between the two nearest known ones, until the brokers have returned the exact
  * ones.
  */
-export function offsetsNear(history: readonly OffsetsAtTime[], time: number): ReadonlyMap<number, number> {
+export function interpolateOffsets(history: readonly OffsetsAtTime[], time: number): ReadonlyMap<number, number> {
   const after = history.findIndex((each) => each.time >= time);
   const next = history[after === -1 ? history.length - 1 : after];
   const before = history[Math.max(0, after === -1 ? history.length - 1 : after - 1)];
@@ -44,7 +44,7 @@ export function offsetsNear(history: readonly OffsetsAtTime[], time: number): Re
  * Returns positions with about `count` records before them. All partitions are split at about the same time, according
  * to the history, so the records after the positions belong together.
  */
-export function positionsAt(history: readonly OffsetsAtTime[], bounds: Bounds, count: number): Position[] {
+export function positionsAtRecordCount(history: readonly OffsetsAtTime[], bounds: Bounds, count: number): Position[] {
   const known = history.map(({ offsets }) => new Map(offsets.map(({ partition, offset }) => [partition, offset])));
   const cuts = [
     (partition: number) => bounds.get(partition)?.start,

@@ -1,11 +1,11 @@
 /** Loads an existing record as a draft, with all its bytes. */
-import type { ShownBytes } from "../../../../server/records/record-value.ts";
-import type { ShownRecord } from "../../../../server/records/shown-record.ts";
-import { type Draft, type DraftPart, draftBySchema, draftPart } from "./draft.ts";
+import type { BytesPreview } from "../../../../server/records/record-value.ts";
+import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
+import { type Draft, type DraftPart, draftFromSchemaValue, draftPart } from "./draft.ts";
 import { recordAddress } from "./record-address.ts";
 import { bytesOf } from "./value-kinds.ts";
 
-export async function loadDraft(topic: string, record: ShownRecord): Promise<Draft> {
+export async function loadDraft(topic: string, record: RecordDto): Promise<Draft> {
   if (record.headerCount > record.headers.length) throw new Error("The record has too many headers to be edited here.");
   const address = recordAddress(topic, record);
   const [key, value, ...headers] = await Promise.all([
@@ -15,13 +15,13 @@ export async function loadDraft(topic: string, record: ShownRecord): Promise<Dra
   ]);
   return {
     partition: record.partition,
-    key: draftBySchema(record.key, record.headers) ?? key,
-    value: draftBySchema(record.value, record.headers) ?? value,
+    key: draftFromSchemaValue(record.key, record.headers) ?? key,
+    value: draftFromSchemaValue(record.value, record.headers) ?? value,
     headers: record.headers.map(({ name }, at) => ({ name, value: headers[at] ?? draftPart(null) })),
   };
 }
 
-async function load(address: string, bytes: ShownBytes | null): Promise<DraftPart> {
+async function load(address: string, bytes: BytesPreview | null): Promise<DraftPart> {
   const known = bytes && bytesOf(bytes.base64);
   if (known === null || known.length === bytes?.size) return draftPart(known);
   const response = await fetch(address);

@@ -2,11 +2,11 @@
 import { useEffect, useMemo, useRef, useState } from "react";
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import { LogView } from "../../../log-view/log-view.ts";
-import type { ShownLog } from "../../../log-view/shown-log.ts";
+import type { LogViewModel } from "../../../log-view/shown-log.ts";
 import { formatBytes, formatCount, formatDuration } from "../../../look/format.ts";
-import { coloredGroups, shownLogs, totalOf } from "./shown-logs.ts";
 import { TieredStorageSummary } from "./tiered-storage-summary.tsx";
 import { type Moment, TimeAxis } from "./time-axis.tsx";
+import { assignGroupColors, toLogViewInput, visibleRecordCount } from "./to-log-view-input.ts";
 
 const spans = [1_000_000, 100_000, 10_000, 1000, 100, 30] as const;
 
@@ -23,10 +23,10 @@ export function LogPanel({ topic, log, readFrom }: LogPanelProps) {
   const [moment, setMoment] = useState<Moment>();
   const [hidden, setHidden] = useState<ReadonlySet<string>>(new Set());
   const [pointed, setPointed] = useState<{ readonly partition: number; readonly offset: number }>();
-  const groups = useMemo(() => coloredGroups(log.groups.groups), [log]);
+  const groups = useMemo(() => assignGroupColors(log.groups.groups), [log]);
   const logs = useMemo(
     () =>
-      shownLogs(
+      toLogViewInput(
         log.partitions,
         groups.filter(({ groupId }) => !hidden.has(groupId)),
         moment?.offsets,
@@ -78,7 +78,7 @@ export function LogPanel({ topic, log, readFrom }: LogPanelProps) {
         point={setPointed}
         pick={(partition, offset) => readFrom({ partition, offset })}
       />
-      {totalOf(log) > 0 && (
+      {visibleRecordCount(log) > 0 && (
         <TimeAxis
           topic={topic}
           partitions={log.partitions.length}
@@ -93,7 +93,7 @@ export function LogPanel({ topic, log, readFrom }: LogPanelProps) {
 }
 
 interface StripsProps {
-  readonly logs: readonly ShownLog[];
+  readonly logs: readonly LogViewModel[];
   readonly span: number | undefined;
   readonly pick: (partition: number, offset: number) => void;
   readonly point: (pointed: { readonly partition: number; readonly offset: number } | undefined) => void;

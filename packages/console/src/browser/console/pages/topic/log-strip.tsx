@@ -3,7 +3,7 @@ import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import { formatCount } from "../../../look/format.ts";
 import { formatTime } from "./format-time.ts";
 import { LogPanel } from "./log-panel.tsx";
-import { coloredGroups, formatRecordCount, totalOf } from "./shown-logs.ts";
+import { assignGroupColors, formatRecordCount, visibleRecordCount } from "./to-log-view-input.ts";
 import { useHistory } from "./use-history.ts";
 import type { TopicAddress } from "./use-topic-address.ts";
 
@@ -19,7 +19,7 @@ const groupsMax = 3;
 export function LogStrip({ topic, log, address: { isLogOpen, change, goTo } }: LogStripProps) {
   const { partitions } = log;
   const [oldest] = useHistory(topic, partitions.length);
-  const groups = coloredGroups(log.groups.groups).toSorted((a, b) => b.lag - a.lag);
+  const groups = assignGroupColors(log.groups.groups).toSorted((a, b) => b.lag - a.lag);
   const others = groups.length - groupsMax;
   return (
     <section className="panel log-fold" aria-label="The log">
@@ -31,7 +31,8 @@ export function LogStrip({ topic, log, address: { isLogOpen, change, goTo } }: L
       >
         <i className="log-fold-sign" />
         <span>
-          {formatRecordCount(totalOf(log))} in {partitions.length} partition{partitions.length === 1 ? "" : "s"}
+          {formatRecordCount(visibleRecordCount(log))} in {partitions.length} partition
+          {partitions.length === 1 ? "" : "s"}
         </span>
         {groups.length === 0 && (
           <span className="quiet">{log.groups.isWhole ? "no groups" : "looking for groups …"}</span>

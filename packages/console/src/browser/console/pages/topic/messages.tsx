@@ -2,12 +2,12 @@
 import { useQuery } from "@tanstack/react-query";
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
 import type { PartitionLog } from "../../../../server/live/topic-log.ts";
-import type { ShownRecord } from "../../../../server/records/shown-record.ts";
+import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSlashShortcut } from "../../parts/use-slash.ts";
-import { formatLogPosition, type RecordLocation, recordText } from "./address.ts";
+import { formatLogPosition, formatRecordLocation, type RecordLocation } from "./address.ts";
 import { GoToForm } from "./go-to-form.tsx";
 import { RecordDetails } from "./record-details.tsx";
 import { RecordList } from "./record-list.tsx";
@@ -24,7 +24,7 @@ interface MessagesProps {
   readonly partitions: readonly PartitionLog[];
   readonly address: TopicAddress;
   /** Undefined if the console is read-only. */
-  readonly writeAgain: ((record: ShownRecord) => void) | undefined;
+  readonly writeAgain: ((record: RecordDto) => void) | undefined;
 }
 
 export function Messages({ topic, partitions, address, writeAgain }: MessagesProps) {
@@ -44,9 +44,9 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
   const record = useRecord(topic, opened, rows.records);
   const isGone = opened !== undefined && record === null;
   const open = useCallback(
-    (place: ShownRecord): void => {
+    (place: RecordDto): void => {
       setSelected(place);
-      change({ record: recordText(place) });
+      change({ record: formatRecordLocation(place) });
     },
     [change],
   );
@@ -55,7 +55,7 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
     change(searchParts(next));
   };
   const close = (): void => change({ record: undefined });
-  const select = (place: ShownRecord): void => (opened === undefined ? setSelected(place) : open(place));
+  const select = (place: RecordDto): void => (opened === undefined ? setSelected(place) : open(place));
   const showNew = (): void => {
     setLive(true);
     goTo("end");
@@ -166,18 +166,18 @@ function boundsOf(partitions: readonly PartitionLog[], requested: ReadonlySet<nu
 function useRecord(
   topic: string,
   place: RecordLocation | undefined,
-  loaded: readonly ShownRecord[],
-): ShownRecord | null | undefined {
-  const name = place && recordText(place);
+  loaded: readonly RecordDto[],
+): RecordDto | null | undefined {
+  const name = place && formatRecordLocation(place);
   const { data } = useQuery({
     queryKey: ["record", topic, name],
     enabled: place !== undefined,
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async () => {
-      const known = loaded.find((record) => recordText(record) === name);
+      const known = loaded.find((record) => formatRecordLocation(record) === name);
       if (known !== undefined || place === undefined) return known ?? null;
       const { records } = await callApi("readRecords", { topic, from: [{ ...place }], direction: "newer", limit: 1 });
-      return records.find((record) => recordText(record) === name) ?? null;
+      return records.find((record) => formatRecordLocation(record) === name) ?? null;
     },
   });
   return place === undefined ? undefined : data;

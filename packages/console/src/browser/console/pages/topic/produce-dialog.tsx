@@ -5,7 +5,7 @@ import { callApi } from "../../api.ts";
 import { ClusterCommand, useConsole } from "../../parts/cluster-command.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
-import { type RecordLocation, recordText } from "./address.ts";
+import { formatRecordLocation, type RecordLocation } from "./address.ts";
 import { commandOf, type Draft, type DraftPart, emptyDraft, encodedPart, validationErrorIn } from "./draft.ts";
 import { TopicField } from "./topic-field.tsx";
 
@@ -114,7 +114,9 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
                   Show it
                 </button>
               ) : (
-                <Link href={`/topics/${encodeURIComponent(written.topic)}?record=${recordText(written)}`}>Show it</Link>
+                <Link href={`/topics/${encodeURIComponent(written.topic)}?record=${formatRecordLocation(written)}`}>
+                  Show it
+                </Link>
               )}
             </span>
           )}

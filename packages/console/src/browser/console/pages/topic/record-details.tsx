@@ -1,21 +1,21 @@
 /** All details of one record. */
 import { Fragment } from "react";
-import type { ShownBytes } from "../../../../server/records/record-value.ts";
-import type { ShownRecord } from "../../../../server/records/shown-record.ts";
+import type { BytesPreview } from "../../../../server/records/record-value.ts";
+import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
-import { recordText } from "./address.ts";
+import { formatRecordLocation } from "./address.ts";
 import { BytesView } from "./bytes-view.tsx";
 import { exactTime } from "./format-time.ts";
-import { MarkedText } from "./marked-text.tsx";
+import { TextWithControlCharacters } from "./marked-text.tsx";
 import { Preview } from "./preview.tsx";
 import { recordAddress } from "./record-address.ts";
-import { markedText } from "./record-text.ts";
+import { markControlCharacters } from "./record-text.ts";
 import { bytesOf, guessKind, textOf } from "./value-kinds.ts";
 
 interface RecordDetailsProps {
   readonly topic: string;
-  readonly record: ShownRecord;
+  readonly record: RecordDto;
   readonly close: () => void;
   /** Scrolls the list to the record; undefined if the list already shows it. */
   readonly seek: (() => void) | undefined;
@@ -56,7 +56,7 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
           <button type="button" className="button small" onClick={() => findKey(keyText)}>
             Find all with key{" "}
             <code>
-              <MarkedText parts={markedText(keyText)} />
+              <TextWithControlCharacters parts={markControlCharacters(keyText)} />
             </code>
           </button>
         )}
@@ -73,14 +73,14 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
       </div>
       {/* The key resets the chosen type for each record. */}
       <BytesView
-        key={`value ${recordText(record)}`}
+        key={`value ${formatRecordLocation(record)}`}
         title="Value"
         bytes={value}
         missing={key === null ? "null" : "null: a tombstone, which deletes the key where the topic is compacted"}
         address={`${address}/value`}
       />
       <BytesView
-        key={`key ${recordText(record)}`}
+        key={`key ${formatRecordLocation(record)}`}
         title="Key"
         bytes={key}
         missing="no key"
@@ -95,7 +95,7 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
             // biome-ignore lint/suspicious/noArrayIndexKey: a name may come several times, and headers never move
             <Fragment key={at}>
               <dt>
-                <MarkedText parts={markedText(name)} />
+                <TextWithControlCharacters parts={markControlCharacters(name)} />
               </dt>
               <dd>
                 <Preview bytes={bytes} missing="null" />{" "}
@@ -111,18 +111,18 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
 }
 
 /** Whether the bytes do not fit on one line. */
-function isLong({ size }: ShownBytes): boolean {
+function isLong({ size }: BytesPreview): boolean {
   return size > previewedBytesMax;
 }
 
 /** Returns undefined if the key is not text, or too long to search for. */
-function formatKey(key: ShownBytes | null): string | undefined {
+function formatKey(key: BytesPreview | null): string | undefined {
   if (key === null || key.size === 0 || isLong(key)) return undefined;
   const bytes = bytesOf(key.base64);
   const kind = guessKind(bytes);
   return kind === "text" || kind === "json" ? textOf(bytes) : undefined;
 }
 
-function linkTo(record: ShownRecord): string {
-  return `${location.origin}${location.pathname}?record=${recordText(record)}`;
+function linkTo(record: RecordDto): string {
+  return `${location.origin}${location.pathname}?record=${formatRecordLocation(record)}`;
 }

@@ -10,9 +10,9 @@ import {
   useRef,
   useState,
 } from "react";
-import type { ShownRecord } from "../../../../server/records/shown-record.ts";
+import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { formatCount } from "../../../look/format.ts";
-import { type RecordLocation, recordText } from "./address.ts";
+import { formatRecordLocation, type RecordLocation } from "./address.ts";
 import { exactTime } from "./format-time.ts";
 import { Preview } from "./preview.tsx";
 import type { RecordRows } from "./records-in-view.ts";
@@ -26,8 +26,8 @@ const nearRows = 100;
 interface RecordListProps {
   readonly rows: RecordRows;
   readonly selected: RecordLocation | undefined;
-  readonly select: (record: ShownRecord) => void;
-  readonly open: (record: ShownRecord) => void;
+  readonly select: (record: RecordDto) => void;
+  readonly open: (record: RecordDto) => void;
   readonly close: () => void;
   readonly load: (direction: "older" | "newer") => void;
   readonly jumpToRow: (row: number) => void;
@@ -106,8 +106,8 @@ export function RecordList(props: RecordListProps) {
   }, [view, rows, load, jumpToRow]);
 
   const shown = rows.records.slice(Math.max(0, first - rows.first), Math.max(0, end - rows.first));
-  const selectedId = selected && recordText(selected);
-  const isShown = shown.some((record) => recordText(record) === selectedId);
+  const selectedId = selected && formatRecordLocation(selected);
+  const isShown = shown.some((record) => formatRecordLocation(record) === selectedId);
   return (
     <>
       <RecordColumns />
@@ -132,11 +132,11 @@ export function RecordList(props: RecordListProps) {
         <div className="records-space" style={{ height: rows.total * rowPixels }}>
           {shown.map((record, at) => (
             <RecordRow
-              key={recordText(record)}
+              key={formatRecordLocation(record)}
               record={record}
               row={first + at}
               total={rows.total}
-              isSelected={recordText(record) === selectedId}
+              isSelected={formatRecordLocation(record) === selectedId}
               open={props.open}
             />
           ))}
@@ -162,11 +162,11 @@ function RecordColumns() {
 }
 
 interface RecordRowProps {
-  readonly record: ShownRecord;
+  readonly record: RecordDto;
   readonly row: number;
   readonly total: number;
   readonly isSelected: boolean;
-  readonly open: (record: ShownRecord) => void;
+  readonly open: (record: RecordDto) => void;
 }
 
 /** Memoized, because rendering all rows again would make scrolling slow. */
@@ -176,7 +176,7 @@ const RecordRow = memo(function RecordRow({ record, row, total, isSelected, open
     // The keyboard's way is the list's own: arrows and Enter.
     // biome-ignore lint/a11y/useKeyWithClickEvents: see above
     <div
-      id={`record-${recordText(record)}`}
+      id={`record-${formatRecordLocation(record)}`}
       className="record"
       role="option"
       tabIndex={-1}
@@ -202,7 +202,9 @@ const RecordRow = memo(function RecordRow({ record, row, total, isSelected, open
 const steps: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1, PageDown: 15, PageUp: -15 };
 
 function steer(event: KeyboardEvent, { rows, selected, ...props }: RecordListProps, list: HTMLElement | null): void {
-  const at = rows.records.findIndex((record) => selected !== undefined && recordText(record) === recordText(selected));
+  const at = rows.records.findIndex(
+    (record) => selected !== undefined && formatRecordLocation(record) === formatRecordLocation(selected),
+  );
   const current = rows.records[at];
   const step = steps[event.key];
   if (event.key === "Enter" && current !== undefined) props.open(current);

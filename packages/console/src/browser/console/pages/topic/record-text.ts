@@ -27,7 +27,7 @@ export function textParts(bytes: Uint8Array): TextPart[] {
   const parts: TextPart[] = [];
   let start = 0;
   const addText = (end: number): void => {
-    if (end > start) parts.push(...markedText(decoder.decode(bytes.subarray(start, end))));
+    if (end > start) parts.push(...markControlCharacters(decoder.decode(bytes.subarray(start, end))));
   };
   for (let at = 0; at < bytes.length; ) {
     const length = sequenceLength(bytes, at);
@@ -43,7 +43,7 @@ export function textParts(bytes: Uint8Array): TextPart[] {
 }
 
 /** For text that is already decoded. */
-export function markedText(text: string): TextPart[] {
+export function markControlCharacters(text: string): TextPart[] {
   const parts: TextPart[] = [];
   let start = 0;
   for (const { 0: character, index } of text.matchAll(special)) {

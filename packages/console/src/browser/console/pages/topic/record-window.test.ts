@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RecordPage } from "../../../../server/operations/read-records.ts";
-import type { Position, ShownRecord } from "../../../../server/records/shown-record.ts";
-import { emptyWindow, type RecordWindow, recordsMax, withNewer, withOlder } from "./record-window.ts";
+import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
+import { emptyWindow, type RecordWindow, recordsMax, withNewerRecords, withOlderRecords } from "./record-window.ts";
 
 /** Partition 0 has every third record. */
-const log = Array.from({ length: 9000 }, (_, at): ShownRecord => {
+const log = Array.from({ length: 9000 }, (_, at): RecordDto => {
   const partition = at % 3 === 0 ? 0 : 1;
   const offset = partition === 0 ? at / 3 : at - Math.floor(at / 3) - 1;
   return {
@@ -23,7 +23,7 @@ const log = Array.from({ length: 9000 }, (_, at): ShownRecord => {
 
 function read(from: readonly Position[], direction: "newer" | "older", limit: number): RecordPage {
   const offsets = new Map(from.map(({ partition, offset }) => [partition, offset]));
-  const isNewer = ({ partition, offset }: ShownRecord) => offset >= (offsets.get(partition) ?? 0);
+  const isNewer = ({ partition, offset }: RecordDto) => offset >= (offsets.get(partition) ?? 0);
   const left = log.filter((record) => isNewer(record) === (direction === "newer"));
   const records = direction === "newer" ? left.slice(0, limit) : left.slice(-limit);
   const next = from.map(({ partition, offset }) => {
@@ -35,8 +35,8 @@ function read(from: readonly Position[], direction: "newer" | "older", limit: nu
   return { records, next, isAtEnd: records.length === left.length };
 }
 
-const older = (window: RecordWindow) => withOlder(window, read(window.older, "older", 300));
-const newer = (window: RecordWindow) => withNewer(window, read(window.newer, "newer", 300));
+const older = (window: RecordWindow) => withOlderRecords(window, read(window.older, "older", 300));
+const newer = (window: RecordWindow) => withNewerRecords(window, read(window.newer, "newer", 300));
 const timesOf = ({ records }: RecordWindow) => records.map(({ timestamp }) => timestamp);
 
 function assertWhole(window: RecordWindow): void {

@@ -3,14 +3,14 @@
  * it grows at one end it drops records at the other, so its size stays bounded.
  */
 import type { RecordPage } from "../../../../server/operations/read-records.ts";
-import type { Position, ShownRecord } from "../../../../server/records/shown-record.ts";
+import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
 
 /** Enough to scroll back a little without loading again. */
 export const recordsMax = 2000;
 
 export interface RecordWindow {
   /** In log order. */
-  readonly records: readonly ShownRecord[];
+  readonly records: readonly RecordDto[];
   /** The number of the first record, counted from the first one that was loaded. Older records have smaller numbers. */
   readonly serial: number;
   /** The positions from which older records are loaded. */
@@ -25,7 +25,7 @@ export function emptyWindow(at: readonly Position[]): RecordWindow {
   return { records: [], serial: 0, older: at, newer: at, isAtStart: false, isAtEnd: false };
 }
 
-export function withOlder(window: RecordWindow, page: RecordPage): RecordWindow {
+export function withOlderRecords(window: RecordWindow, page: RecordPage): RecordWindow {
   const all = [...page.records, ...window.records];
   const forgotten = all.slice(recordsMax);
   return {
@@ -42,7 +42,7 @@ export function withOlder(window: RecordWindow, page: RecordPage): RecordWindow 
   };
 }
 
-export function withNewer(window: RecordWindow, page: RecordPage): RecordWindow {
+export function withNewerRecords(window: RecordWindow, page: RecordPage): RecordWindow {
   const all = [...window.records, ...page.records];
   const forgotten = all.slice(0, Math.max(0, all.length - recordsMax));
   return {

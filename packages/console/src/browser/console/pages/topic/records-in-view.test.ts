@@ -1,9 +1,9 @@
 /** Each record keeps its row while the list grows, jumps and follows the end. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Position, ShownRecord } from "../../../../server/records/shown-record.ts";
+import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { type RecordRequests, RecordsInView } from "./records-in-view.ts";
-import { rowsMax, rowsOf } from "./rows.ts";
+import { rowCountBefore, rowsMax } from "./rows.ts";
 
 /** A partition whose length the test sets. */
 class Log implements RecordRequests {
@@ -38,7 +38,7 @@ class Log implements RecordRequests {
   }
 }
 
-function recordAt(offset: number): ShownRecord {
+function recordAt(offset: number): RecordDto {
   return {
     partition: 0,
     offset,
@@ -141,5 +141,5 @@ test("the record list reports a failed request, and continues with the next one"
 test("an empty topic has no rows", async () => {
   const view = await viewOf(new Log(7, 7));
   assert.deepEqual([view.rows().total, view.rows().isAtStart, view.rows().isAtEnd], [0, true, true]);
-  assert.equal(rowsOf(new Map()), 0);
+  assert.equal(rowCountBefore(new Map()), 0);
 });

@@ -6,9 +6,9 @@
  * than a page can have rows. It is corrected at the start and the end of the log, where the user does not notice.
  */
 import type { RecordPage } from "../../../../server/operations/read-records.ts";
-import type { Position, ShownRecord } from "../../../../server/records/shown-record.ts";
-import { emptyWindow, type RecordWindow, withNewer, withOlder } from "./record-window.ts";
-import { type Bounds, offsetCount, rowsOf } from "./rows.ts";
+import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
+import { emptyWindow, type RecordWindow, withNewerRecords, withOlderRecords } from "./record-window.ts";
+import { type Bounds, offsetCount, rowCountBefore } from "./rows.ts";
 
 export type LogPosition =
   | "start"
@@ -27,7 +27,7 @@ export interface RecordRequests {
 }
 
 export interface RecordRows {
-  readonly records: readonly ShownRecord[];
+  readonly records: readonly RecordDto[];
   /** The row of the first record. */
   readonly first: number;
   /** The number of all rows, including those that are not loaded. */
@@ -92,7 +92,7 @@ export class RecordsInView {
 
   /** Shows the records for a row that is not loaded. `positions` returns the positions after `count` records. */
   async jumpToRow(row: number, positions: (count: number) => Promise<readonly Position[]>): Promise<void> {
-    const count = (row / Math.max(1, rowsOf(this.#bounds))) * offsetCount(this.#bounds);
+    const count = (row / Math.max(1, rowCountBefore(this.#bounds))) * offsetCount(this.#bounds);
     await this.#jumpBy(async () => ({ positions: await positions(count), row }));
   }
 
@@ -107,8 +107,8 @@ export class RecordsInView {
       const older = await this.#requests.read(positions, "older", pageRecords);
       const newer = await this.#requests.read(positions, "newer", pageRecords);
       if (jump !== this.#jumps) return;
-      this.#window = withNewer(withOlder(emptyWindow(positions), older), newer);
-      this.#shift = row ?? rowsOf(this.#bounds, positions);
+      this.#window = withNewerRecords(withOlderRecords(emptyWindow(positions), older), newer);
+      this.#shift = row ?? rowCountBefore(this.#bounds, positions);
       this.#putRight();
       // More records may have arrived since the end of the log was requested.
       const { serial, records } = this.#window;
@@ -140,7 +140,8 @@ export class RecordsInView {
     try {
       const page = await this.#requests.read(this.#window[direction], direction, limit);
       if (jump !== this.#jumps) return;
-      this.#window = direction === "older" ? withOlder(this.#window, page) : withNewer(this.#window, page);
+      this.#window =
+        direction === "older" ? withOlderRecords(this.#window, page) : withNewerRecords(this.#window, page);
       this.#putRight();
       this.#error = undefined;
     } catch (error) {
@@ -171,7 +172,7 @@ export class RecordsInView {
   #putRight(): void {
     const { serial, isAtStart, older } = this.#window;
     const first = serial + this.#shift;
-    const right = isAtStart ? 0 : first < 1 ? Math.max(1, rowsOf(this.#bounds, older)) : first;
+    const right = isAtStart ? 0 : first < 1 ? Math.max(1, rowCountBefore(this.#bounds, older)) : first;
     this.#shift += right - first;
     this.#moved += right - first;
   }
@@ -181,7 +182,7 @@ export class RecordsInView {
     const first = serial + this.#shift;
     const waiting = this.#waiting;
     const isNearEnd = isAtEnd || (waiting <= followedMax && !this.#isJumping);
-    const left = rowsOf(this.#bounds) - rowsOf(this.#bounds, newer);
+    const left = rowCountBefore(this.#bounds) - rowCountBefore(this.#bounds, newer);
     return {
       records,
       first,

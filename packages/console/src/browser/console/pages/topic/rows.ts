@@ -1,5 +1,5 @@
 /** The rows of a list that represents a whole topic of any length. */
-import type { Position } from "../../../../server/records/shown-record.ts";
+import type { Position } from "../../../../server/records/to-record-dto.ts";
 
 /** The start and end offsets of the shown partitions, by number. */
 export type Bounds = ReadonlyMap<number, { readonly start: number; readonly end: number }>;
@@ -16,7 +16,7 @@ export function offsetCount(bounds: Bounds): number {
 }
 
 /** The number of rows before these positions; of all rows by default. */
-export function rowsOf(bounds: Bounds, positions?: readonly Position[]): number {
+export function rowCountBefore(bounds: Bounds, positions?: readonly Position[]): number {
   const all = offsetCount(bounds);
   const scale = Math.min(1, rowsMax / Math.max(1, all));
   if (positions === undefined) return Math.round(all * scale);

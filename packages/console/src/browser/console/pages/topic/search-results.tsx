@@ -1,6 +1,6 @@
 /** The matches of a search, the newest first, while it is running and afterwards. */
 import { type Ref, useMemo, useState } from "react";
-import type { ShownRecord } from "../../../../server/records/shown-record.ts";
+import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { formatCount } from "../../../look/format.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import type { RecordLocation } from "./address.ts";
@@ -18,8 +18,8 @@ interface SearchResultsProps {
   readonly bounds: Bounds;
   readonly list: Ref<HTMLDivElement>;
   readonly selected: RecordLocation | undefined;
-  readonly select: (record: ShownRecord) => void;
-  readonly open: (record: ShownRecord) => void;
+  readonly select: (record: RecordDto) => void;
+  readonly open: (record: RecordDto) => void;
   readonly close: () => void;
   readonly find: (search: Search | undefined) => void;
 }

@@ -1,7 +1,7 @@
 /** Says where the records of a tiered topic are, with sizes and times if they are known. */
 import type { PartitionLog } from "../../../../server/live/topic-log.ts";
 import { formatBytes, formatDuration } from "../../../look/format.ts";
-import { formatRecordCount } from "./shown-logs.ts";
+import { formatRecordCount } from "./to-log-view-input.ts";
 
 interface TieredSummary {
   readonly local: string;

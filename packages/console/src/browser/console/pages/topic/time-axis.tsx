@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "react";
 import { callApi } from "../../api.ts";
 import { formatTime } from "./format-time.ts";
-import { arrivalsOf, offsetsNear } from "./history.ts";
+import { interpolateOffsets, recordsPerInterval } from "./history.ts";
 import { useHistory } from "./use-history.ts";
 
 const steps = 2000;
@@ -29,13 +29,16 @@ export function TimeAxis({ topic, partitions, hint, moment, setMoment, readFrom 
   if (oldest === undefined || newest === undefined) return null;
   const drag = (time: number): void => {
     const isNow = time >= newest;
-    setMoment(isNow ? undefined : { time, offsets: offsetsNear(history, time) });
+    setMoment(isNow ? undefined : { time, offsets: interpolateOffsets(history, time) });
     requestExactly(isNow ? undefined : time);
   };
   return (
     <div className="time-axis">
       <div className="time-line">
-        <Arrivals counts={arrivalsOf(history)} share={((moment?.time ?? newest) - oldest) / (newest - oldest)} />
+        <Arrivals
+          counts={recordsPerInterval(history)}
+          share={((moment?.time ?? newest) - oldest) / (newest - oldest)}
+        />
         <input
           type="range"
           aria-label="Look at the log at an earlier time"

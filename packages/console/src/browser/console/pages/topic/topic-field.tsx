@@ -2,7 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useId } from "react";
 import { callApi } from "../../api.ts";
-import { matcherOf } from "../../parts/list-view.ts";
+import { wordFilter } from "../../parts/list-view.ts";
 
 interface TopicFieldProps {
   readonly topic: string;
@@ -15,7 +15,7 @@ const suggestionsMax = 50;
 export function TopicField({ topic, change }: TopicFieldProps) {
   const listId = useId();
   const { data: topics = [] } = useQuery({ queryKey: ["topics"], queryFn: () => callApi("listTopics", {}) });
-  const isFound = matcherOf(topic);
+  const isFound = wordFilter(topic);
   const suggested = topics.filter(({ name, isInternal }) => !isInternal && isFound(name)).slice(0, suggestionsMax);
   return (
     <>

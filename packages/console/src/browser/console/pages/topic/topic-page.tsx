@@ -1,13 +1,13 @@
 /** A topic: its messages, and above them its log as one line. */
 import { useState } from "react";
 import { Link } from "wouter";
-import type { ShownRecord } from "../../../../server/records/shown-record.ts";
+import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { useFeed } from "../../live.ts";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { Heading } from "../../parts/heading.tsx";
 import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { TopicTable } from "../table/topic-table.tsx";
-import { recordText } from "./address.ts";
+import { formatRecordLocation } from "./address.ts";
 import { CopyDialog } from "./copy-dialog.tsx";
 import { type Draft, emptyDraft } from "./draft.ts";
 import { ExportDialog } from "./export-dialog.tsx";
@@ -27,7 +27,7 @@ export function TopicPage({ topic }: { readonly topic: string }) {
   const [taking, setTaking] = useState<"file" | "topic">();
   const [trouble, setTrouble] = useState<Error>();
   const mayWrite = cluster?.isReadOnly === false;
-  const writeAgain = (record: ShownRecord): void => {
+  const writeAgain = (record: RecordDto): void => {
     setTrouble(undefined);
     loadDraft(topic, record).then(setDraft, setTrouble);
   };
@@ -87,7 +87,7 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           show={(place) => {
             setDraft(undefined);
             address.goTo(place);
-            address.change({ record: recordText(place) });
+            address.change({ record: formatRecordLocation(place) });
           }}
         />
       )}

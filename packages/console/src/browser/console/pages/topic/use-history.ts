@@ -2,7 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import type { OffsetsAtTime } from "../../../../server/operations/offsets-at-time.ts";
 import { callApi } from "../../api.ts";
-import { timesOf } from "./history.ts";
+import { sampleTimestamps } from "./history.ts";
 
 /** The history is reloaded at this interval, so that its end stays close to now. */
 const refreshMs = 30_000;
@@ -17,7 +17,7 @@ export function useHistory(topic: string, partitions: number, isRefreshed = fals
       const times = await callApi("topicTimes", { topic }, signal);
       // A topic without records has no history. JSON has no undefined, so the response is empty.
       if (!times) return none;
-      return callApi("offsetsAtTime", { topic, times: timesOf(times.oldest, Date.now(), partitions) }, signal);
+      return callApi("offsetsAtTime", { topic, times: sampleTimestamps(times.oldest, Date.now(), partitions) }, signal);
     },
   });
   return data;

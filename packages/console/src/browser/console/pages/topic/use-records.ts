@@ -3,7 +3,7 @@ import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from 
 import type { OffsetsAtTime } from "../../../../server/operations/offsets-at-time.ts";
 import { callApi } from "../../api.ts";
 import { formatLogPosition } from "./address.ts";
-import { positionsAt } from "./history.ts";
+import { positionsAtRecordCount } from "./history.ts";
 import { type RecordRows, RecordsInView } from "./records-in-view.ts";
 import type { Bounds } from "./rows.ts";
 import type { TopicAddress } from "./use-topic-address.ts";
@@ -56,7 +56,7 @@ export function useRecords({ topic, bounds, history, address, isLive }: RecordsO
     setAtBottom,
     load: useCallback((direction) => void view.load(direction), [view]),
     jumpToRow: useCallback(
-      (row) => void view.jumpToRow(row, async (count) => positionsAt(history, bounds, count)),
+      (row) => void view.jumpToRow(row, async (count) => positionsAtRecordCount(history, bounds, count)),
       [view, history, bounds],
     ),
   };

@@ -1,6 +1,6 @@
 /** A search as React state: the matches so far, what was searched, and what is left. */
 import { useCallback, useEffect, useRef, useState } from "react";
-import type { Position, ShownRecord } from "../../../../server/records/shown-record.ts";
+import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { callApi } from "../../api.ts";
 import { followJob } from "../../live.ts";
 import type { LogPosition } from "./records-in-view.ts";
@@ -36,7 +36,7 @@ const wholeTopic: Part = { until: undefined, searchedBefore: 0 };
 
 /** For one search: another one needs a component with another key. */
 export function useSearch({ topic, search, at, bounds }: SearchOptions) {
-  const [found, setFound] = useState<readonly ShownRecord[]>([]);
+  const [found, setFound] = useState<readonly RecordDto[]>([]);
   const [state, setState] = useState({ searched: 0, total: 0, time: null as number | null });
   const [part, setPart] = useState(wholeTopic);
   const [next, setNext] = useState<readonly Position[]>();
@@ -69,7 +69,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
         fail,
       ).close;
     };
-    startOf(topic, at, [...bounds.keys()]).then(begin, fail);
+    searchStartPositions(topic, at, [...bounds.keys()]).then(begin, fail);
     return () => {
       isOver = true;
       end.current?.();
@@ -85,7 +85,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
 }
 
 /** The positions at which a search starts, and a file or a copy with it. A link to a record is no limit. */
-export async function startOf(
+export async function searchStartPositions(
   topic: string,
   at: LogPosition,
   partitions: readonly number[],

@@ -1,7 +1,7 @@
 /** What deleting the records of a topic affects: how many there are, who reads them, and whether somebody writes. */
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
-import type { GroupsOnTopic } from "../../../../server/topic-log/topic-group-offsets.ts";
+import type { TopicConsumerGroups } from "../../../../server/topic-log/topic-group-offsets.ts";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
@@ -40,7 +40,7 @@ export function TopicUsage({ topic }: { readonly topic: string }) {
   );
 }
 
-function Readers({ groups: { groups, readers, isWhole, known, total } }: { readonly groups: GroupsOnTopic }) {
+function Readers({ groups: { groups, readers, isWhole, known, total } }: { readonly groups: TopicConsumerGroups }) {
   if (readers === 0)
     return isWhole ? (
       <p>No group reads it.</p>

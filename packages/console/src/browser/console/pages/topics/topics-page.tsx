@@ -9,7 +9,7 @@ import { useConsole } from "../../parts/cluster-command.tsx";
 import { useDetails } from "../../parts/details.ts";
 import { Find } from "../../parts/find.tsx";
 import { Heading } from "../../parts/heading.tsx";
-import { matcherOf, sortedBy, useListView } from "../../parts/list-view.ts";
+import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
@@ -49,7 +49,7 @@ export function TopicsPage() {
     [data, hasInternal],
   );
   const found = useMemo(() => {
-    const matches = matcherOf(view.find);
+    const matches = wordFilter(view.find);
     return topics.filter(({ name }) => matches(name));
   }, [topics, view.find]);
   const { by, isDown } = view.sort;

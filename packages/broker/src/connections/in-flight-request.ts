@@ -1,0 +1,154 @@
+/**
+ * One request in progress: its memory until that is released, and its response until that may be sent.
+ *
+ * Invariant: the frame's count is released exactly once.
+ */
+import type { SharedBuffer, WritePart } from "@samsa/env";
+import type { RequestHeader } from "@samsa/protocol";
+import type { FrameConnection } from "@samsa/transport";
+import type { Handler, RequestSlot, SentCallback } from "../handlers/handler.ts";
+import { type ApiCounters, RequestTimer } from "../metrics/request-counters.ts";
+import type { ConnectionRequests } from "./connection-requests.ts";
+import type { QuotaTrackedRequest } from "./connection-throttle.ts";
+import { type RequestEvent, requestChannel } from "./diagnostics-channels.ts";
+
+export class InFlightRequest implements RequestSlot {
+  readonly header: RequestHeader;
+  readonly connection: ConnectionRequests;
+  finished = false;
+  /** Whether it waits for something other than the node's own work. */
+  parked = false;
+  abandoned = false;
+  onAbandoned: (() => void) | undefined;
+  readonly handler: Handler;
+  readonly requestBytes: number;
+  quota: QuotaTrackedRequest | undefined;
+  /** Undefined if the diagnostics channel had no subscribers. */
+  readonly #begunMs: number | undefined;
+  #counters: ApiCounters;
+  /** Undefined if this request is not timed. */
+  #timer: RequestTimer | undefined;
+  #held: SharedBuffer | undefined;
+  #response: readonly WritePart[] | undefined;
+  #sent: SentCallback | undefined;
+
+  constructor(connection: ConnectionRequests, handler: Handler, header: RequestHeader, frame: SharedBuffer) {
+    this.connection = connection;
+    this.handler = handler;
+    this.header = header;
+    this.#held = frame;
+    this.requestBytes = frame.bytes.length;
+    this.#counters = connection.counters.of(handler.name);
+    // Unauthenticated clients share a name, and must not throttle each other's logins.
+    if (!connection.login?.isUnauthenticated)
+      this.quota = connection.throttle.begin(connection.principal.name, header, this.requestBytes);
+    this.#begunMs = requestChannel.hasSubscribers ? connection.nowMs() : undefined;
+  }
+
+  begins(arrivedMs: number): void {
+    if (this.#counters.begins()) this.#timer = new RequestTimer(arrivedMs, this.connection.nowMs());
+  }
+
+  recordResponse(response: unknown): void {
+    this.#counters.countErrors(response);
+  }
+
+  noteThrottle(ms: number): void {
+    if (this.#timer !== undefined) this.#timer.throttleMs = ms;
+  }
+
+  countAs(api: string): void {
+    this.#counters = this.connection.counters.of(api, this.#counters);
+  }
+
+  waitsForOthers(): void {
+    this.#timer?.waits(this.connection.nowMs());
+  }
+
+  get frame(): SharedBuffer {
+    if (this.#held === undefined) throw new Error("the frame was released");
+    return this.#held;
+  }
+
+  finish(response: readonly WritePart[] | undefined, sent: SentCallback | undefined): void {
+    this.releaseRequest();
+    this.onAbandoned = undefined;
+    if (this.abandoned) {
+      sent?.();
+      return;
+    }
+    this.finished = true;
+    this.#timer?.responded(this.connection.nowMs());
+    this.#response = response;
+    this.#sent = sent;
+    this.connection.sendFinished();
+  }
+
+  send(frames: FrameConnection): void {
+    const { header } = this;
+    const response = this.#response;
+    const begunMs = this.#begunMs;
+    const sent = this.#timer === undefined ? this.#sent : this.#timedSending(this.#timer);
+    this.#counters.responded(header.apiVersion);
+    if (requestChannel.hasSubscribers && begunMs !== undefined) this.#publish(begunMs);
+    if (response !== undefined) frames.send(response, sent);
+    else sent?.();
+  }
+
+  #timedSending(timer: RequestTimer): SentCallback {
+    const { connection } = this;
+    const sent = this.#sent;
+    const counters = this.#counters;
+    timer.sends(connection.nowMs());
+    return (error) => {
+      counters.timed(timer, connection.nowMs());
+      sent?.(error);
+    };
+  }
+
+  close(reason: string): void {
+    this.releaseRequest();
+    if (!this.abandoned) this.connection.refuse(reason);
+  }
+
+  fail(error: unknown): void {
+    this.onAbandoned = undefined;
+    this.connection.fail(this.handler, this, error);
+  }
+
+  /** The connection has closed. */
+  abandon(): void {
+    this.abandoned = true;
+    if (this.finished) this.#sent?.();
+    else this.onAbandoned?.();
+  }
+
+  releaseFrame(): void {
+    this.parked = true;
+    this.waitsForOthers();
+    this.releaseRequest();
+    this.connection.beginRequests();
+  }
+
+  releaseRequest(): void {
+    if (this.#held === undefined) return;
+    this.#held.release();
+    this.#held = undefined;
+    this.connection.released(this.requestBytes);
+  }
+
+  #publish(begunMs: number): void {
+    const { connection, header } = this;
+    const event: RequestEvent = {
+      api: this.handler.name,
+      version: header.apiVersion,
+      listenerName: connection.listenerName,
+      connectionId: connection.id,
+      clientId: header.clientId,
+      requestBytes: this.requestBytes,
+      responseBytes: this.#response?.reduce((sum, part) => sum + part.length, 0) ?? 0,
+      durationMs: connection.nowMs() - begunMs,
+    };
+    requestChannel.publish(event);
+  }
+}

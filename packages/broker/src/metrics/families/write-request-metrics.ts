@@ -1,0 +1,65 @@
+/** Requests by API, with Kafka's metric names: their number, errors, and the time of each phase. */
+import { errorByCode } from "@samsa/protocol";
+import { inCamelCase } from "../../authorization/audit-log.ts";
+import {
+  counter,
+  type Labelled,
+  labelsOf,
+  type MetricFamily,
+  type MetricsPageSteps,
+  type MetricsText,
+} from "../metrics-text.ts";
+import type { ApiCounters, RequestCounters, RequestTimes } from "../request-counters.ts";
+
+const quantiles = [0.5, 0.75, 0.95, 0.98, 0.99, 0.999];
+
+const parts: readonly { readonly name: string; readonly time: keyof RequestTimes; readonly help: string }[] = [
+  { name: "totaltimems", time: "total", help: "Time from the arrival of a request until its response is sent" },
+  { name: "requestqueuetimems", time: "queue", help: "Time in the request queue" },
+  { name: "localtimems", time: "local", help: "Processing time on this node" },
+  { name: "remotetimems", time: "remote", help: "Time waiting for others: replicas, group members, new records" },
+  {
+    name: "responsequeuetimems",
+    time: "responseQueue",
+    help: "Time in the response queue, behind earlier responses of the connection",
+  },
+  { name: "responsesendtimems", time: "send", help: "Time for sending the response" },
+  { name: "throttletimems", time: "throttle", help: "Throttle times of clients that exceed a quota" },
+];
+
+const prefix = "kafka_network_requestmetrics";
+const itself = (value: number) => value;
+const count = (name: string, help: string): MetricFamily<number>[] => [counter(`${prefix}_${name}`, help, itself)];
+
+export function* writeRequestMetrics(text: MetricsText, counters: RequestCounters, nowMs: number): MetricsPageSteps {
+  // APIs without requests are left out to keep the page short.
+  const called = [...counters.all()]
+    .filter(([, { requests }]) => requests.length > 0)
+    .map(([api, of]) => ({ request: inCamelCase(api), of }));
+  yield* text.write(count("requests_total", "Answered requests"), called.flatMap(byVersion));
+  yield* text.write(count("errors_total", "Error codes in responses; NONE is a success"), called.flatMap(byError));
+  for (const { name, time, help } of parts) {
+    const samples = called.flatMap(({ request, of }) => {
+      const times = of.times[time].quantiles(quantiles, nowMs);
+      return times.map((subject, at) => ({ labels: labelsOf({ request, quantile: quantiles[at] ?? 0 }), subject }));
+    });
+    const family = { name: `${prefix}_${name}`, type: "summary", help: `${help} (ms)` } as const;
+    yield* text.write([{ ...family, value: itself }], samples);
+  }
+}
+
+interface Called {
+  readonly request: string;
+  readonly of: ApiCounters;
+}
+
+function byVersion({ request, of }: Called): Labelled<number>[] {
+  return of.requests.flatMap((subject, version) => ({ labels: labelsOf({ request, version }), subject }));
+}
+
+function byError({ request, of }: Called): Labelled<number>[] {
+  return of.errors.flatMap((subject, at) => ({
+    labels: labelsOf({ request, error: errorByCode(at - 1).name }),
+    subject,
+  }));
+}

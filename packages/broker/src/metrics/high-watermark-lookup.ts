@@ -1,0 +1,93 @@
+/**
+ * The ends of the committed records of partitions: known here for those that this node leads, requested from the leader
+ * for others.
+ */
+import type { Clock } from "@samsa/env";
+import { errorCode } from "@samsa/protocol";
+import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
+import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
+import type { Partitions } from "../partitions/partitions.ts";
+import type { Replication } from "../replication/replication.ts";
+
+/** How long a page waits for other nodes. */
+const timeoutMs = 1000;
+const partitionsPerRequestMax = 10_000;
+const latestTimestamp = -1;
+const consumer = -1;
+const listOffsetsApi = { request: listOffsetsRequest, response: listOffsetsResponse, lowestVersion: 4 };
+
+export interface RequestedHighWatermark {
+  readonly topic: string;
+  readonly partition: number;
+  end: number | undefined;
+}
+
+export interface HighWatermarkLookupOptions {
+  readonly clock: Clock;
+  readonly partitions: Partitions;
+  readonly replication: Replication;
+}
+
+export class HighWatermarkLookup {
+  readonly #options: HighWatermarkLookupOptions;
+
+  constructor(options: HighWatermarkLookupOptions) {
+    this.#options = options;
+  }
+
+  /** Sets each `end` that is known in time. */
+  find(requested: readonly RequestedHighWatermark[]): Promise<void> {
+    const { partitions, clock } = this.#options;
+    const elsewhere = new Map<number, RequestedHighWatermark[]>();
+    for (const each of requested) {
+      const here = partitions.get(each.topic, each.partition);
+      if (here?.isLeader === true) {
+        each.end = here.log.highWatermark;
+        continue;
+      }
+      const leader = partitions.visible.topics.topic(each.topic)?.partitions.get(each.partition)?.leader ?? -1;
+      if (leader < 0) continue;
+      const ofLeader = elsewhere.get(leader) ?? [];
+      elsewhere.set(leader, ofLeader);
+      ofLeader.push(each);
+    }
+    const responses = Array.from(elsewhere, ([leader, ofLeader]) => this.#request(leader, ofLeader).catch(() => {}));
+    return new Promise((resolve) => {
+      const timer = clock.setTimer(timeoutMs, resolve, { background: true });
+      void Promise.all(responses).then(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+  }
+
+  async #request(leader: number, requested: readonly RequestedHighWatermark[]): Promise<void> {
+    const { replication } = this.#options;
+    const address = replication.addressOf(leader);
+    if (address === undefined) return;
+    const connection = await replication.connections.to(address, "requests");
+    for (let first = 0; first < requested.length; first += partitionsPerRequestMax) {
+      const byTopic = Map.groupBy(requested.slice(first, first + partitionsPerRequestMax), ({ topic }) => topic);
+      const request = {
+        replicaId: consumer,
+        topics: Array.from(byTopic, ([name, ends]) => ({
+          name,
+          partitions: [...new Set(ends.map(({ partition }) => partition))].map((partitionIndex) => ({
+            partitionIndex,
+            currentLeaderEpoch: -1,
+            timestamp: latestTimestamp,
+          })),
+        })),
+      };
+      const { topics } = await connection.call(listOffsetsApi, () => request);
+      for (const { name, partitions } of topics) {
+        const found = new Map(
+          partitions
+            .filter((partition) => partition.errorCode === errorCode.NONE)
+            .map(({ partitionIndex, offset }) => [partitionIndex, Number(offset)]),
+        );
+        for (const each of byTopic.get(name) ?? []) each.end = found.get(each.partition);
+      }
+    }
+  }
+}

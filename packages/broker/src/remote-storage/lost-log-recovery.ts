@@ -1,0 +1,133 @@
+/**
+ * Partitions whose files are lost, or that were recovered from their bucket: the log is empty, and remote storage has
+ * records of it. The log continues behind them before anybody may append.
+ *
+ * Invariant: an elected leader of an empty tiered log leads when it knows all copies that were made before its election.
+ */
+import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
+import type { PartitionLog } from "@samsa/log";
+import { errorByCode, errorCode } from "@samsa/protocol";
+import {
+  type OpenTransactions,
+  type RemoteLog,
+  type RemoteReader,
+  recoveredLogStart,
+  replacementMarkers,
+  type TieredPartition,
+} from "@samsa/tiered";
+import type { Partition } from "../partitions/partition.ts";
+
+export interface LostLogRecoveryOptions {
+  readonly nodeId: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Resolves to what remote storage has of the partition now. Rejects if that cannot be read. */
+  readonly remoteLogOf: (partition: TieredPartition) => Promise<RemoteLog>;
+  readonly reader: Pick<RemoteReader, "openTransactions">;
+}
+
+const retryMs = 200;
+/** The attempts after which a problem is logged. */
+const quietAttempts = 25;
+
+export class LostLogRecovery {
+  readonly #options: LostLogRecoveryOptions;
+  readonly #held = new Set<Partition>();
+  /** The node has its metadata, so a partition without earlier leaders is new. */
+  #isRunning = false;
+  #isClosed = false;
+
+  constructor(options: LostLogRecoveryOptions) {
+    this.#options = options;
+  }
+
+  /** See `RemoteRecords.holdsBack`. */
+  holdsBack(partition: Partition): boolean {
+    const isNew = this.#isRunning && partition.leaderEpoch === 0;
+    if (isNew || partition.log.sizeInBytes > 0 || this.#isClosed) return false;
+    if (!this.#held.has(partition)) {
+      this.#held.add(partition);
+      if (this.#isRunning) void this.#settle(partition);
+    }
+    return true;
+  }
+
+  /** The first image is visible. */
+  begin(): void {
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    for (const partition of this.#held) void this.#settle(partition);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  /** Resolves to the first offsets of the transactions that an empty log would abort without knowing their outcome. */
+  async unknownTransactions(partition: TieredPartition): Promise<readonly number[]> {
+    const { remoteLogOf, reader } = this.#options;
+    const remote = await remoteLogOf(partition);
+    const behind = recoveredLogStart(remote);
+    const last = behind && remote.at(behind.offset - 1, behind);
+    return (last && (await reader.openTransactions(partition, last)))?.unknown ?? [];
+  }
+
+  async #settle(partition: Partition): Promise<void> {
+    const { nodeId, clock, logger } = this.#options;
+    const isOver = () => this.#isClosed || partition.isRemoved || partition.leaderId !== nodeId;
+    for (let attempt = 1; !isOver(); attempt++) {
+      try {
+        if (await this.#continueBehindCopies(partition)) break;
+      } catch (error) {
+        const problem = messageOf(error);
+        const sentence = `${partition.log.name} has no leader yet: its segments in remote storage are not known yet`;
+        if (attempt === quietAttempts) logger.warn(sentence, { problem });
+      }
+      await sleep(clock, retryMs, { background: true });
+    }
+    this.#held.delete(partition);
+    if (!this.#isClosed) partition.lead();
+  }
+
+  /** Resolves to false if the leadership is changing. */
+  async #continueBehindCopies(partition: Partition): Promise<boolean> {
+    const { remoteLogOf, reader, logger } = this.#options;
+    const { topic, topicId, index, log, leaderEpoch } = partition;
+    const identity = { topic, topicId, partition: index };
+    const remote = await remoteLogOf(identity);
+    const behind = recoveredLogStart(remote);
+    if (behind === undefined || behind.offset < log.logEndOffset) return true;
+    const { offset, logStartOffset } = behind;
+    const isLost = offset > log.logEndOffset;
+    // A segment is copied after its transactions have ended, so the markers of open ones are lost.
+    if (!isLost && log.activeProducers.every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0)) return true;
+    const last = remote.at(offset - 1, behind);
+    const open = last && (await reader.openTransactions(identity, last));
+    const change = partition.follow(leaderEpoch, async () => {
+      if (isLost) await log.startBehindRemote({ ...behind, ...(open && { producerSnapshot: open.producerSnapshot }) });
+      return this.#endTransactions(log, leaderEpoch, open);
+    });
+    if (change === undefined) return false;
+    const fields = { logStartOffset, offset, transactionsEnded: await change };
+    logger.warn(`${log.name} was empty and continues after its last segment in remote storage`, fields);
+    if (open !== undefined && open.unknown.length > 0) {
+      const sentence = `Transactions of ${log.name} are aborted because their outcome is not in remote storage`;
+      logger.warn(sentence, { firstOffsets: open.unknown.join() });
+    }
+    return true;
+  }
+
+  /** Resolves to the number of markers when they are durable. */
+  async #endTransactions(log: PartitionLog, leaderEpoch: number, open: OpenTransactions | undefined): Promise<number> {
+    const committedLater = open?.committedLater ?? [];
+    const markers = replacementMarkers(log, { committedLater, leaderEpoch, nowMs: this.#options.clock.nowMs() });
+    if (markers.length === 0) return 0;
+    await new Promise<void>((resolve, reject) => {
+      log.appendAtOffsets({ records: Buffer.concat(markers), owner: undefined }, ({ error }) => {
+        if (error !== errorCode.NONE) reject(new Error(`markers cannot be written: ${errorByCode(error).name}`));
+        else log.flush((failure) => (failure === undefined ? resolve() : reject(failure)));
+      });
+    });
+    return markers.length;
+  }
+}

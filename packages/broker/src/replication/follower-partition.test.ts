@@ -1,0 +1,89 @@
+/**
+ * How a follower reacts to its leader's responses, without a network: each test passes it a response and checks its
+ * log.
+ */
+import assert from "node:assert";
+import { test } from "node:test";
+import { createBufferPool } from "@samsa/env/simulated";
+import { defaultLogConfig } from "@samsa/log";
+import { errorCode } from "@samsa/protocol";
+import type { FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
+import { recordBatch } from "@samsa/protocol/records";
+import { batchOf } from "../node/test-node.ts";
+import { Partition } from "../partitions/partition.ts";
+import { openTestLogStore } from "../partitions/test-log-store.ts";
+import { FollowerPartition } from "./follower-partition.ts";
+import { TestPartitionContext } from "./test-partition-context.ts";
+
+const topicId = "kiRzcid2TNO3JShn3dDf-A";
+const leaderEpoch = 3;
+const image = {
+  replicas: [1, 2],
+  directories: [],
+  isr: [1, 2],
+  removingReplicas: [],
+  addingReplicas: [],
+  elr: [],
+  lastKnownElr: [],
+  leader: 2,
+  leaderRecoveryState: 0,
+  leaderEpoch,
+  partitionEpoch: 0,
+};
+
+async function openFollower() {
+  const { store, settle, world } = await openTestLogStore(1);
+  const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
+  const partition = new Partition({ log, context: new TestPartitionContext(1, world.clock), image });
+  const followed = new FollowerPartition(partition, {
+    nodeId: 1,
+    clock: world.clock,
+    logger: world.logger,
+    leaderLog: () => assert.fail("the leader is not asked where its log lies"),
+    pauseMsMax: 1000,
+    done() {},
+  });
+  const pool = createBufferPool({ bytesMax: 1 << 20, poison: true });
+  const take = async (response: Partial<FetchResponsePartitionData>): Promise<void> => {
+    const frame = pool.take(response.records?.length ?? 0);
+    response.records?.copy(frame.bytes);
+    const data = { errorCode: errorCode.NONE, divergingEpoch: { epoch: -1, endOffset: -1 }, ...response };
+    const whole = { ...data, records: frame.bytes } as FetchResponsePartitionData;
+    await settle(followed.take(whole, followed.position(1000), frame));
+    frame.release();
+  };
+  return { log, followed, take, settle, close: () => settle(store.close()) };
+}
+
+function batchAt(baseOffset: number, epoch: number, ...values: readonly string[]): Buffer {
+  const batch = batchOf(...values);
+  recordBatch.setBaseOffset(batch, 0, baseOffset);
+  recordBatch.setPartitionLeaderEpoch(batch, 0, epoch);
+  return batch;
+}
+
+test("a follower skips batches from a leader epoch that it does not know yet, and all later ones", async () => {
+  const { log, take, close } = await openFollower();
+  const records = Buffer.concat([batchAt(0, 2, "a"), batchAt(1, leaderEpoch, "b"), batchAt(2, leaderEpoch + 1, "c")]);
+  await take({ records, highWatermark: 1, logStartOffset: 0 });
+  assert.deepStrictEqual([log.logEndOffset, log.highWatermark, log.latestEpoch], [2, 1, leaderEpoch]);
+  await close();
+});
+
+test("an empty follower appends the whole batch that contains the leader's log start offset", async () => {
+  const { log, take, settle, close } = await openFollower();
+  await settle(log.truncateFullyAndStartAt(2));
+  await take({ records: batchAt(0, leaderEpoch, "a", "b", "c", "d"), highWatermark: 4, logStartOffset: 2 });
+  assert.deepStrictEqual([log.logStartOffset, log.logEndOffset, log.highWatermark], [2, 4, 4]);
+  await close();
+});
+
+test("an invalid fetch response delays only its partition, for a backoff", async () => {
+  const { log, followed, take, close } = await openFollower();
+  const nonsense = batchAt(0, leaderEpoch, "a");
+  nonsense.writeBigInt64BE(2n ** 62n, 0);
+  await take({ records: nonsense, highWatermark: 0, logStartOffset: 0 });
+  assert.strictEqual(log.logEndOffset, 0);
+  assert(followed.dueMs > 0);
+  await close();
+});

@@ -1,0 +1,281 @@
+/**
+ * One partition that this node follows, in one leader epoch: appends what the leader sends, and truncates the log where
+ * it diverges from the leader's.
+ *
+ * Invariants: the log grows by the leader's batches, unchanged and in order; nothing is done to it when the leader
+ * epoch is over; batches with removed records only continue a log that this leader has filled from its start
+ * (docs/design/replication.md#compaction).
+ */
+import { backoffMs, type Clock, type Logger, type SharedBuffer } from "@samsa/env";
+import type { AppendResult, PartitionLog } from "@samsa/log";
+import { errorByCode, errorCode, type Int64 } from "@samsa/protocol";
+import type { FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
+import { batchesUpToEpoch, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
+import type { Partition, RemoteRecords } from "../partitions/partition.ts";
+import type { Position } from "./follower-session.ts";
+import type { LeaderOffsetClient } from "./leader-offset-client.ts";
+
+/** The first pause after an error; each further one in a row is twice as long. */
+const firstPauseMs = 50;
+
+interface EpochEnd {
+  readonly epoch: number;
+  readonly endOffset: Int64;
+}
+
+export interface FollowerPartitionOptions {
+  readonly nodeId: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly leaderLog: (followed: FollowerPartition) => Pick<LeaderOffsetClient, "offsets" | "lastRemoteRecord">;
+  /** Undefined if the node has no remote storage. */
+  readonly remoteRecords?: RemoteRecords | undefined;
+  /** A new replica of a tiered topic gets only what is not in remote storage yet. */
+  readonly beginsAtRemoteEnd?: boolean;
+  /** `replica.fetch.backoff.ms` */
+  readonly pauseMsMax: number;
+  /** Called when work that took longer than an append is done, and `dueMs` has changed. */
+  readonly done: () => void;
+}
+
+export class FollowerPartition {
+  readonly partition: Partition;
+  readonly name: string;
+  readonly leaderEpoch: number;
+  /** The number of committed records that were still missing after the last fetch. */
+  recordsBehind = 0;
+  readonly #options: FollowerPartitionOptions;
+  /** Work that takes longer than an append is in progress; the other partitions are fetched meanwhile. */
+  #isBusy = false;
+  /** The log was empty in this leader epoch, and has not been in sync since. */
+  #isNewCopy = false;
+  #failures = 0;
+  #notBeforeMs = Number.NEGATIVE_INFINITY;
+  #lastLoggedError = "";
+
+  constructor(partition: Partition, options: FollowerPartitionOptions) {
+    this.partition = partition;
+    this.name = `${partition.topicId}-${partition.index}`;
+    this.leaderEpoch = partition.leaderEpoch;
+    this.#options = options;
+  }
+
+  /** When the partition may be fetched next; infinite during other work on it, or when its disk has failed. */
+  get dueMs(): number {
+    const isOver = this.partition.log.failure !== undefined;
+    return this.#isBusy || isOver ? Number.POSITIVE_INFINITY : this.#notBeforeMs;
+  }
+
+  position(bytesMax: number): Position {
+    const { log, topicId, index } = this.partition;
+    return {
+      topicId,
+      partition: index,
+      leaderEpoch: this.leaderEpoch,
+      fetchOffset: log.logEndOffset,
+      lastFetchedEpoch: log.latestEpoch,
+      logStartOffset: log.logStartOffset,
+      bytesMax,
+    };
+  }
+
+  /**
+   * Without a leader epoch nobody can say where the log diverges from the leader's, so everything above the high
+   * watermark is truncated.
+   */
+  begin(): void {
+    const { log } = this.partition;
+    if (this.#options.beginsAtRemoteEnd === true && log.isTiered && log.logEndOffset === 0)
+      this.#takeTime(() => this.#continueBehindRemote("earliestPendingUpload"));
+    if (log.latestEpoch >= 0 || log.logEndOffset === log.highWatermark) return;
+    this.#takeTime(() => this.#change((own) => own.truncateTo(own.highWatermark)));
+  }
+
+  /** Resolves when `dueMs` and `position` are right for the next fetch. */
+  async take(data: FetchResponsePartitionData, requested: Position, frame: SharedBuffer): Promise<void> {
+    // The log was truncated meanwhile, or the leadership changed.
+    if (requested.fetchOffset !== this.partition.log.logEndOffset) return;
+    const { errorCode: error, divergingEpoch } = data;
+    if (error === errorCode.OFFSET_OUT_OF_RANGE) this.#takeTime(() => this.#truncateOrReset());
+    else if (error === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE)
+      this.#takeTime(() => this.#continueBehindRemote("earliestLocal"));
+    else if (error !== errorCode.NONE) this.#pause(error);
+    else if (divergingEpoch.epoch >= 0 || divergingEpoch.endOffset >= 0)
+      this.#takeTime(() => this.#change((log) => log.truncateTo(truncationOffset(log, divergingEpoch))));
+    else await this.#takeRecords(data, frame).catch((problem: unknown) => this.#failed(problem));
+  }
+
+  async #takeRecords(data: FetchResponsePartitionData, frame: SharedBuffer): Promise<void> {
+    const { log } = this.partition;
+    const batches = batchesUpToEpoch(data.records ?? Buffer.alloc(0), this.leaderEpoch);
+    this.#isNewCopy ||= isBlank(log);
+    if (!this.#isNewCopy && lacksRecords(batches, log.logEndOffset)) {
+      this.#takeTime(() => this.#copyAgain(Number(data.logStartOffset)));
+      return;
+    }
+    const error = await this.#append(batches, data, frame);
+    if (error === errorCode.NONE) this.#failures = 0;
+    else this.#pause(error);
+  }
+
+  /** The removed records may have been tombstones or transaction markers for records in this log. */
+  #copyAgain(leaderStartOffset: number): Promise<void> {
+    return this.#change(async (log) => {
+      this.#options.logger.info("Copying the log again, because the leader has compacted records that it lacks", {
+        partition: log.name,
+        ourEnd: log.logEndOffset,
+      });
+      await log.truncateFullyAndStartAt(leaderStartOffset);
+      this.#isNewCopy = true;
+    });
+  }
+
+  /** Returns the error code of the append. Rejects with `FileSystemError`, or if the batches are invalid. */
+  async #append(
+    batches: Buffer,
+    { highWatermark, logStartOffset }: FetchResponsePartitionData,
+    frame: SharedBuffer,
+  ): Promise<number> {
+    const error = await this.partition.follow(this.leaderEpoch, async (log) => {
+      if (reachesBelow(batches, log)) await log.truncateFullyAndStartAt(recordBatch.baseOffset(batches, 0));
+      const result = batches.length === 0 ? undefined : await appendTo(log, batches, frame);
+      if (result !== undefined && result.error !== errorCode.NONE) return result.error;
+      this.partition.followed({ bytes: batches.length, highWatermark: Number(highWatermark) });
+      this.recordsBehind = Math.max(0, Number(highWatermark) - log.logEndOffset);
+      // A leader of Apache Kafka keeps no tombstones for a replica that falls behind later.
+      if (this.recordsBehind === 0 && this.partition.isInSync(this.#options.nodeId)) this.#isNewCopy = false;
+      if (logStartOffset > log.logStartOffset) await log.incrementLogStartOffset(Number(logStartOffset));
+      return errorCode.NONE;
+    });
+    return error ?? errorCode.NONE;
+  }
+
+  /**
+   * The end of this node's log is outside the leader's log. Truncates the log to the leader's end if that is lower;
+   * starts again with an empty log if the leader's begins after this one's end.
+   */
+  async #truncateOrReset(): Promise<void> {
+    const { startOffset, endOffset } = await this.#options.leaderLog(this).offsets();
+    await this.#change(async (log) => {
+      if (endOffset < log.logEndOffset) {
+        this.#options.logger.warn("Truncating the log, because the leader's log ends earlier", {
+          partition: log.name,
+          leaderEnd: endOffset,
+          ourEnd: log.logEndOffset,
+        });
+        await log.truncateTo(endOffset);
+      } else if (startOffset > log.logEndOffset) await log.truncateFullyAndStartAt(startOffset);
+    });
+  }
+
+  /**
+   * What this node lacks is no longer in the leader's files, or need not come from there. Begins again after the remote
+   * segment before that offset, with the epochs and producers that are stored with it.
+   */
+  async #continueBehindRemote(before: "earliestLocal" | "earliestPendingUpload"): Promise<void> {
+    const { leaderLog, remoteRecords } = this.#options;
+    const isTiered = remoteRecords !== undefined && this.partition.log.isTiered;
+    if (!isTiered) throw new Error("the leader has moved records to remote storage, and this node does not use it");
+    const last = await leaderLog(this).lastRemoteRecord(before);
+    if (last === undefined) return;
+    const beginning = await remoteRecords.beginningBehind(this.partition, last);
+    await this.#change((log) => log.startBehindRemote({ ...beginning, logStartOffset: last.logStartOffset }));
+  }
+
+  async #change(work: (log: PartitionLog) => Promise<void>): Promise<void> {
+    await this.partition.follow(this.leaderEpoch, work);
+  }
+
+  /** If the work changed nothing, the next fetch is delayed. */
+  #takeTime(work: () => Promise<void>): void {
+    const { logEndOffset, latestEpoch } = this.partition.log;
+    this.#isBusy = true;
+    work()
+      .then(() => {
+        const { log } = this.partition;
+        const hasChanged = log.logEndOffset !== logEndOffset || log.latestEpoch !== latestEpoch;
+        if (!hasChanged) this.#hold();
+      })
+      .catch((error: unknown) => this.#failed(error))
+      .finally(() => {
+        this.#isBusy = false;
+        this.#options.done();
+      });
+  }
+
+  #failed(error: unknown): void {
+    this.#hold();
+    this.#logOnce(String(error));
+  }
+
+  #pause(error: number): void {
+    this.#hold();
+    if (!passing.has(error)) this.#logOnce(errorByCode(error).name);
+  }
+
+  /** An error of one partition does not delay others. Most errors pass when both nodes have the same metadata. */
+  #hold(): void {
+    const { clock, pauseMsMax } = this.#options;
+    this.#notBeforeMs = clock.monotonicMs() + backoffMs({ min: firstPauseMs, max: pauseMsMax }, this.#failures++);
+  }
+
+  /** Logs each error once, however long it lasts. */
+  #logOnce(problem: string): void {
+    if (problem === this.#lastLoggedError) return;
+    this.#lastLoggedError = problem;
+    const partition = this.partition.log.name;
+    this.#options.logger.warn("A replica cannot follow its leader", { partition, error: problem });
+  }
+}
+
+/** Expected while leaders change. */
+const passing: ReadonlySet<number> = new Set([
+  errorCode.NOT_LEADER_OR_FOLLOWER,
+  errorCode.UNKNOWN_LEADER_EPOCH,
+  errorCode.FENCED_LEADER_EPOCH,
+  errorCode.UNKNOWN_TOPIC_ID,
+  errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+]);
+
+function appendTo(log: PartitionLog, records: Buffer, owner: SharedBuffer): Promise<AppendResult> {
+  return new Promise((resolve) => log.appendAtOffsets({ records, owner }, resolve));
+}
+
+/** A transaction can be open although DeleteRecords has removed all of its records. */
+function isBlank(log: PartitionLog): boolean {
+  if (log.localStartOffset < log.logEndOffset) return false;
+  return log.activeProducers.every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0);
+}
+
+/** Whether an offset between `from` and the end of the batches has no record, which results from compaction. */
+function lacksRecords(batches: Buffer, from: number): boolean {
+  let next = from;
+  for (let at = 0; batches.length - at >= recordBatchHeaderBytes; at += recordBatch.sizeInBytes(batches, at)) {
+    // Older formats have no count of records.
+    if (recordBatch.magic(batches, at) < 2) return false;
+    const end = recordBatch.lastOffset(batches, at) + 1;
+    if (end - next > recordBatch.recordCount(batches, at)) return true;
+    next = end;
+  }
+  return false;
+}
+
+/**
+ * Whether the first batch begins below the start of an empty log. This happens when the leader's log starts inside a
+ * batch, after DeleteRecords. Batches are whole on each replica, so our log has to start there too.
+ */
+function reachesBelow(batches: Buffer, { logStartOffset, logEndOffset }: PartitionLog): boolean {
+  if (batches.length < recordBatchHeaderBytes || logStartOffset !== logEndOffset) return false;
+  return recordBatch.baseOffset(batches, 0) < logEndOffset && recordBatch.lastOffset(batches, 0) >= logEndOffset;
+}
+
+/**
+ * The offset at which to truncate our log. The leader's response says where its newest epoch up to our last one ends.
+ * If our log lacks that epoch, our earlier epochs end sooner, and the next fetch brings a further response.
+ */
+function truncationOffset(log: PartitionLog, { epoch, endOffset }: EpochEnd): number {
+  const leaderEnd = Math.min(Number(endOffset), log.logEndOffset);
+  const own = log.endOffsetForEpoch(epoch);
+  if (own.epoch < 0) return leaderEnd;
+  return own.epoch === epoch ? Math.min(own.endOffset, leaderEnd) : Math.min(own.endOffset, log.logEndOffset);
+}

@@ -1,4 +1,0 @@
-/** Converts the name of a request to the form in Kafka's documentation: `OFFSET_COMMIT` becomes `OffsetCommit`. */
-export function kafkaName(constant: string): string {
-  return constant.toLowerCase().replaceAll(/(?:^|_)(.)/g, (_, first: string) => first.toUpperCase());
-}

@@ -1,0 +1,158 @@
+/**
+ * Finds the groups that need somebody: those that are behind, and those that nobody reads for any more. A cluster may
+ * have 15,000 groups, so each look measures some of them, those that were not measured for longest.
+ */
+import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
+import type { Clock } from "@samsa/env";
+import { errorMessageOf } from "../failure.ts";
+import { type GroupLag, sumOfLags } from "./group-lag.ts";
+import { sharePositionsOf } from "./group-positions.ts";
+import { type LagForecast, lagForecastOf, Trend } from "./rates.ts";
+
+/** Groups that one look measures. */
+const groupsOfLookMax = 2000;
+/** Several pages share the results of a look. */
+const lookMs = 4000;
+/** How long the next record has to wait until a group counts as behind. */
+const lateMs = 60_000;
+/** Groups that are described. The others are only counted. */
+const lateMax = 20;
+
+export interface LaggingGroup {
+  readonly name: string;
+  readonly lag: number;
+  readonly worst: NonNullable<GroupLag["worst"]>;
+  readonly hasMembers: boolean;
+  /** How long the next record of the worst partition has been waiting; null if unknown. */
+  readonly waitingMs: number | null;
+  /** Null until there is enough data. */
+  readonly outlook: LagForecast | null;
+}
+
+export interface LaggingGroups {
+  /** Those with the most lag first. */
+  readonly late: readonly LaggingGroup[];
+  /** The number of groups without members that have not read everything, and that are not in `late`. */
+  readonly more: number;
+  /** The number of groups that were measured at least once, of `total`. */
+  readonly known: number;
+  readonly total: number;
+  /** Why groups may be missing. */
+  readonly missing: readonly string[];
+}
+
+interface Watched {
+  readonly lag: GroupLag;
+  /** Where the group goes on in its worst partition. */
+  readonly next: (TopicPartition & { readonly offset: number }) | undefined;
+  readonly trend: Trend;
+  readonly atMs: number;
+}
+
+/** A partition that a group reads. */
+interface Position extends TopicPartition {
+  readonly offset: number | null;
+  readonly endOffset?: number | null | undefined;
+  readonly lag?: number | null | undefined;
+  readonly error?: KafkaError | undefined;
+}
+
+export class LaggingGroupMonitor {
+  readonly #admin: Admin;
+  readonly #clock: Clock;
+  readonly #watched = new Map<string, Watched>();
+  #last: Promise<LaggingGroups> | undefined;
+  #lastMs = Number.NEGATIVE_INFINITY;
+
+  constructor(admin: Admin, clock: Clock) {
+    this.#admin = admin;
+    this.#clock = clock;
+  }
+
+  look(): Promise<LaggingGroups> {
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#last === undefined || nowMs - this.#lastMs >= lookMs) {
+      this.#lastMs = nowMs;
+      this.#last = this.#look();
+      this.#last.catch(() => {
+        this.#last = undefined;
+      });
+    }
+    return this.#last;
+  }
+
+  async #look(): Promise<LaggingGroups> {
+    const missing: string[] = [];
+    const onMissing = (error: KafkaError): void => void missing.push(errorMessageOf(error));
+    const groups = await this.#admin.groups.list({ onMissing });
+    const names = new Set(groups.map(({ groupId }) => groupId));
+    for (const name of this.#watched.keys()) if (!names.has(name)) this.#watched.delete(name);
+    const measuredMs = (name: string): number => this.#watched.get(name)?.atMs ?? Number.NEGATIVE_INFINITY;
+    const next = groups.toSorted((a, b) => measuredMs(a.groupId) - measuredMs(b.groupId)).slice(0, groupsOfLookMax);
+    const isShared = ({ type }: { readonly type: string }): boolean => type.toLowerCase() === "share";
+    await Promise.all([
+      this.#measure(next.filter((group) => !isShared(group)).map(({ groupId }) => groupId)),
+      this.#measureShared(next.filter(isShared).map(({ groupId }) => groupId)),
+    ]);
+    const members = new Map(groups.map(({ groupId, state }) => [groupId, state !== "Empty" && state !== "Dead"]));
+    return { ...(await this.#late(members)), known: this.#watched.size, total: groups.length, missing };
+  }
+
+  async #measure(names: readonly string[]): Promise<void> {
+    if (names.length === 0) return;
+    for (const { groupId, offsets = [] } of await this.#admin.groups.offsetsOf(names)) this.#note(groupId, offsets);
+  }
+
+  async #measureShared(names: readonly string[]): Promise<void> {
+    await Promise.all(
+      names.map(async (name) => {
+        const positions = await sharePositionsOf(this.#admin, name, []).catch((error: unknown) => {
+          if (!KafkaError.is(error)) throw error;
+          return [];
+        });
+        this.#note(name, positions);
+      }),
+    );
+  }
+
+  #note(name: string, positions: readonly Position[]): void {
+    const trend = this.#watched.get(name)?.trend ?? new Trend();
+    const atMs = this.#clock.monotonicMs();
+    const sum = { atMs, offset: 0, endOffset: 0 };
+    for (const { endOffset, lag } of positions) {
+      sum.offset += (endOffset ?? 0) - (lag ?? 0);
+      sum.endOffset += endOffset ?? 0;
+    }
+    trend.add(sum);
+    const lag = sumOfLags(name, positions);
+    const { topic, partition } = lag.worst ?? {};
+    const worst = positions.find((each) => each.topic === topic && each.partition === partition);
+    const next = worst === undefined || worst.offset === null ? undefined : { ...worst, offset: worst.offset };
+    this.#watched.set(name, { lag, next, trend, atMs });
+  }
+
+  async #late(hasMembers: ReadonlyMap<string, boolean>): Promise<Pick<LaggingGroups, "late" | "more">> {
+    const behind = [...this.#watched.values()]
+      .filter(({ lag: { lag } }) => (lag ?? 0) > 0)
+      .toSorted((a, b) => (b.lag.lag ?? 0) - (a.lag.lag ?? 0));
+    const requested = behind.slice(0, lateMax * 2);
+    const waiting = await this.#waitingMs(requested);
+    const late = requested.flatMap(({ lag: { name, lag, worst }, trend }, index): LaggingGroup[] => {
+      const waitingMs = waiting[index] ?? null;
+      const { rates } = trend;
+      const isRead = hasMembers.get(name) === true || (rates?.readPerSecond ?? 0) > 0;
+      const outlook = isRead ? lagForecastOf(lag ?? 0, waitingMs, rates) : ({ kind: "unread" } as const);
+      const isLate = !isRead || (outlook?.kind !== "keeps-up" && (waitingMs ?? 0) >= lateMs);
+      return worst !== null && isLate ? [{ name, lag: lag ?? 0, worst, hasMembers: isRead, waitingMs, outlook }] : [];
+    });
+    const others = behind.slice(requested.length).filter(({ lag: { name } }) => hasMembers.get(name) === false);
+    return { late: late.slice(0, lateMax), more: Math.max(0, late.length - lateMax) + others.length };
+  }
+
+  /** How long the next record of each group's worst partition has been waiting. */
+  async #waitingMs(groups: readonly Watched[]): Promise<(number | null)[]> {
+    const places = groups.flatMap(({ next }) => next ?? []);
+    const responses = (await this.#admin.groups.waitingMs(places)).values();
+    return groups.map(({ next }) => (next === undefined ? null : (responses.next().value?.waitingMs ?? null)));
+  }
+}

@@ -1,0 +1,68 @@
+/**
+ * A record as the page gets it, and a position in a topic.
+ *
+ * `key` and `value` are null if the record has none, and `{ base64: "", size: 0 }` if they are empty. Bytes are not
+ * decoded here, so that invalid UTF-8 and 64-bit numbers are preserved. A value of null in a compacted topic is a
+ * tombstone: it deletes the key.
+ */
+import type { RawRecord } from "@samsa/client/internals";
+import { type Static, Type } from "typebox";
+import type { SchemaReader } from "../context.ts";
+import { readBySchema } from "./record-schemas.ts";
+import { type BytesPreview, bytesPreviewOf } from "./record-value.ts";
+
+/** Headers are usually short, and a record may have thousands of them. */
+const headersMax = 50;
+const headerBytesMax = 256;
+const schemaTextMax = 16 * 1024;
+
+export interface HeaderDto {
+  readonly name: string;
+  readonly value: BytesPreview | null;
+}
+
+export interface RecordDto {
+  readonly partition: number;
+  readonly offset: number;
+  /** Milliseconds; -1 if the record has no timestamp. */
+  readonly timestamp: number;
+  /** Whether the timestamp was set by the producer, or by the broker on append. */
+  readonly timestampType: "create" | "append";
+  readonly key: BytesPreview | null;
+  readonly value: BytesPreview | null;
+  /** The first 50 headers, each with the first 256 bytes. */
+  readonly headers: readonly HeaderDto[];
+  /** The total number of headers. */
+  readonly headerCount: number;
+}
+
+/** The next record to read in a partition; when reading backwards, the first one that is not read. */
+export const positionSchema = Type.Object({
+  partition: Type.Integer({ minimum: 0 }),
+  offset: Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
+});
+export type Position = Readonly<Static<typeof positionSchema>>;
+
+export function toRecordDto(partition: number, record: RawRecord, schemas?: SchemaReader): RecordDto {
+  const headers = record.headers?.headers ?? [];
+  return {
+    partition,
+    offset: record.offset,
+    timestamp: record.timestamp,
+    timestampType: record.timestampType,
+    key: shownPart("key", record, schemas),
+    value: shownPart("value", record, schemas),
+    headers: headers.slice(0, headersMax).map(({ key, value }) => ({
+      name: key.length > headerBytesMax ? `${key.slice(0, headerBytesMax)}…` : key,
+      value: bytesPreviewOf(value, headerBytesMax),
+    })),
+    headerCount: headers.length,
+  };
+}
+
+function shownPart(part: "key" | "value", record: RawRecord, schemas: SchemaReader | undefined): BytesPreview | null {
+  const shown = bytesPreviewOf(record[part]);
+  const reading = readBySchema(part, record, schemas);
+  if (shown === null || reading === undefined) return shown;
+  return { ...shown, bySchema: { ...reading, text: reading.text.slice(0, schemaTextMax) } };
+}

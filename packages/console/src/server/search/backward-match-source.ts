@@ -1,0 +1,91 @@
+/** The matches in a partition before a position, the newest first. */
+import type { RawRecord } from "@samsa/client/internals";
+import { type BackwardRead, readBackwards } from "../records/read-backwards.ts";
+import { findInBatches } from "./find-in-batches.ts";
+import type { MatchesOptions } from "./forward-match-source.ts";
+
+export interface Match {
+  readonly offset: number;
+  readonly timestamp: number;
+}
+
+export interface BackwardMatchSourceOptions<Kept extends Match> extends MatchesOptions {
+  /** What is kept of a match until it is taken. */
+  readonly keep: (partition: number, record: RawRecord) => Kept;
+  /** The search ends after this many matches in all partitions, so older ones need not be kept. */
+  readonly countMax: number;
+}
+
+export class BackwardMatchSource<Kept extends Match> {
+  readonly partition: number;
+  /** All matches from here on were found. */
+  searched: number;
+  /** The approximate timestamp at that offset. */
+  time = Number.POSITIVE_INFINITY;
+  readonly #options: BackwardMatchSourceOptions<Kept>;
+  readonly #readings: AsyncGenerator<BackwardRead>;
+  #coming: Promise<IteratorResult<BackwardRead>> | undefined;
+  /** The matches in the current range, in log order. */
+  #found: Kept[] = [];
+  /** Whether `#found` has all of them. */
+  #isWhole = true;
+  /** The last one is taken next. */
+  #ready: Kept[] = [];
+
+  constructor(options: BackwardMatchSourceOptions<Kept>) {
+    this.#options = options;
+    this.partition = options.partition;
+    this.searched = options.end;
+    this.#readings = readBackwards(options);
+  }
+
+  get head(): Kept | undefined {
+    return this.#ready.at(-1);
+  }
+
+  /** The number of offsets that were not searched yet. */
+  get left(): number {
+    return Math.max(0, this.searched - this.#options.from);
+  }
+
+  /** A search before this position finds all matches that were not taken. */
+  get position(): number {
+    return this.head === undefined ? this.searched : this.head.offset + 1;
+  }
+
+  take(): void {
+    this.#ready.pop();
+  }
+
+  /** Sends the next fetch. The last one is sent while the previous response is searched. */
+  ask(): void {
+    if (this.#coming !== undefined || this.left === 0) return;
+    this.#coming = this.#readings.next();
+    // The error is handled where the promise is awaited.
+    this.#coming.catch(() => {});
+  }
+
+  /** Searches the next response. New matches are ready at the end of a range. */
+  async search(): Promise<void> {
+    this.ask();
+    const next = await this.#coming;
+    this.#coming = undefined;
+    if (next === undefined || next.done) return;
+    const { reading, from, end, isLast, low, time } = next.value;
+    this.ask();
+    const { partition, query, turns, keep, countMax } = this.#options;
+    if (reading !== undefined)
+      await findInBatches(reading, { partition, from, end }, query, turns, (record) => {
+        this.#found.push(keep(partition, record));
+        if (this.#found.length < 2 * countMax) return;
+        this.#found.splice(0, countMax);
+        this.#isWhole = false;
+      });
+    if (!isLast) return;
+    this.#ready = this.#found;
+    this.#found = [];
+    this.searched = this.#isWhole ? low : (this.#ready[0]?.offset ?? low);
+    this.#isWhole = true;
+    this.time = time ?? this.time;
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * The matches in a partition from a position up to the end that the log had at the start, for copies and files. The next
+ * fetch is sent while the previous response is searched.
+ */
+import { endOfRecords, type RawRecord } from "@samsa/client/internals";
+import type { RecordSource } from "../records/record-source.ts";
+import type { TimeSlicer } from "../records/time-slicer.ts";
+import type { FetchResult, RecordReader } from "../records/topic-reader.ts";
+import { findInBatches } from "./find-in-batches.ts";
+import type { Query } from "./query.ts";
+
+export interface MatchesOptions {
+  readonly reader: Pick<RecordReader, "read">;
+  readonly partition: number;
+  readonly from: number;
+  /** The end of the range, exclusive. */
+  readonly end: number;
+  readonly query: Query;
+  /** The maximum size of a fetch. */
+  readonly bytesMax: number;
+  readonly turns: TimeSlicer;
+}
+
+export class ForwardMatchSource implements RecordSource {
+  readonly partition: number;
+  position: number;
+  readonly #options: MatchesOptions;
+  /** `#ready` has all matches from `position` up to here. */
+  #searched: number;
+  #coming: Promise<FetchResult | undefined> | undefined;
+  #ready: RawRecord[] = [];
+  #index = 0;
+
+  constructor(options: MatchesOptions) {
+    this.#options = options;
+    this.partition = options.partition;
+    this.position = options.from;
+    this.#searched = options.from;
+  }
+
+  get head(): RawRecord | undefined {
+    return this.#ready[this.#index];
+  }
+
+  get isOver(): boolean {
+    return this.head === undefined && this.#searched >= this.#options.end;
+  }
+
+  take(): void {
+    const taken = this.head;
+    this.#index++;
+    if (taken !== undefined) this.position = this.head === undefined ? this.#searched : taken.offset + 1;
+  }
+
+  async fill(): Promise<void> {
+    while (this.head === undefined && !this.isOver) await this.#searchNext();
+  }
+
+  async #searchNext(): Promise<void> {
+    const { partition, end, query, turns } = this.#options;
+    this.#ask();
+    const reading = await this.#coming;
+    this.#coming = undefined;
+    const from = this.#searched;
+    const isAtEnd = reading === undefined || reading.bytes.length === 0;
+    this.#searched = isAtEnd ? end : Math.min(end, endOfRecords(reading.bytes, reading.from));
+    this.#ask();
+    this.#ready = [];
+    this.#index = 0;
+    if (!isAtEnd)
+      await findInBatches(reading, { partition, from, end }, query, turns, (record) => this.#ready.push(record));
+    if (this.#ready.length === 0) this.position = this.#searched;
+  }
+
+  #ask(): void {
+    const { reader, partition, end, bytesMax } = this.#options;
+    if (this.#coming !== undefined || this.#searched >= end) return;
+    this.#coming = reader.read(partition, this.#searched, bytesMax);
+    // The error is handled where the promise is awaited.
+    this.#coming.catch(() => {});
+  }
+}

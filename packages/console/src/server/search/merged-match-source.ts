@@ -1,0 +1,71 @@
+/**
+ * The matches of all partitions, the newest first. A match comes when the others have been searched as far back in time,
+ * and the order of a partition never changes.
+ */
+import type { Position } from "../records/to-record-dto.ts";
+import type { BackwardMatchSource, Match } from "./backward-match-source.ts";
+
+export class MergedMatchSource<Kept extends Match> {
+  readonly #partitions: readonly BackwardMatchSource<Kept>[];
+
+  constructor(partitions: readonly BackwardMatchSource<Kept>[]) {
+    this.#partitions = partitions;
+    for (const each of partitions) each.ask();
+  }
+
+  /** The number of offsets before `positions`. */
+  get left(): number {
+    return this.#partitions.reduce((sum, { left, position, searched }) => sum + left + position - searched, 0);
+  }
+
+  /** Whether everything was searched, and all matches were taken. */
+  get isOver(): boolean {
+    return this.#partitions.every(({ head, left }) => head === undefined && left === 0);
+  }
+
+  /** All newer matches were found; undefined if the search has not begun or is complete. */
+  get time(): number | undefined {
+    const time = Math.max(...this.#partitions.filter(({ left }) => left > 0).map((each) => each.time));
+    return Number.isFinite(time) ? time : undefined;
+  }
+
+  /** A search before these positions finds all matches that were not taken. */
+  get positions(): Position[] {
+    return this.#partitions.map(({ partition, position }) => ({ partition, offset: position }));
+  }
+
+  /** Takes the matches whose order is known. */
+  take(countMax: number): Kept[] {
+    const taken: Kept[] = [];
+    while (taken.length < countMax) {
+      const newest = this.#newest();
+      if (newest?.head === undefined || this.#behind(newest.head.timestamp) !== undefined) break;
+      taken.push(newest.head);
+      newest.take();
+    }
+    return taken;
+  }
+
+  /** Searches one more response, of the partition where the next match may be. */
+  async search(): Promise<void> {
+    await this.#behind(this.#newest()?.head?.timestamp ?? Number.NEGATIVE_INFINITY)?.search();
+  }
+
+  #newest(): BackwardMatchSource<Kept> | undefined {
+    let newest: BackwardMatchSource<Kept> | undefined;
+    for (const each of this.#partitions)
+      if (each.head !== undefined && each.head.timestamp >= (newest?.head?.timestamp ?? Number.NEGATIVE_INFINITY))
+        newest = each;
+    return newest;
+  }
+
+  /** Returns the partition that has to be searched first, because it may have a later match. */
+  #behind(timestamp: number): BackwardMatchSource<Kept> | undefined {
+    let behind: BackwardMatchSource<Kept> | undefined;
+    for (const each of this.#partitions) {
+      const mayHaveLater = each.head === undefined && each.left > 0 && each.time > timestamp;
+      if (mayHaveLater && (behind === undefined || each.time > behind.time)) behind = each;
+    }
+    return behind;
+  }
+}

@@ -1,0 +1,25 @@
+/** Refuses passwords over unencrypted connections, on which others could read the password. */
+import { BlockList } from "node:net";
+import type { FastifyRequest } from "fastify";
+
+const loopback = new BlockList();
+loopback.addSubnet("127.0.0.0", 8, "ipv4");
+loopback.addAddress("::1", "ipv6");
+
+const hint =
+  "this page is not served over HTTPS and others could read the password. Give the node a certificate (ssl.keystore.location), or open the page on the machine that serves it.";
+
+/** Returns undefined if a login is allowed. */
+export function signInError(request: FastifyRequest): string | undefined {
+  return isPrivate(request) ? undefined : `Signing in is disabled, because ${hint}`;
+}
+
+/** Returns undefined if the request may contain a password. */
+export function insecurePasswordError(request: FastifyRequest): string | undefined {
+  return isPrivate(request) ? undefined : `Setting passwords is disabled, because ${hint}`;
+}
+
+function isPrivate({ protocol, socket }: FastifyRequest): boolean {
+  const { remoteAddress = "", remoteFamily } = socket;
+  return protocol === "https" || loopback.check(remoteAddress, remoteFamily === "IPv6" ? "ipv6" : "ipv4");
+}

@@ -1,0 +1,73 @@
+/**
+ * Finds subscribed partitions of a share group without state, and records that they are being initialized. The share
+ * coordinator gets the request when that record is committed.
+ */
+import type { GroupState } from "../../group-coordinator/group-state.ts";
+import type { GroupChange } from "../../groups/group-change.ts";
+import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
+import type { ShareGroup } from "../share-group.ts";
+import {
+  emptyStatePartitionMetadata,
+  keysOf,
+  mergePartitionSets,
+  type PartitionsWithState,
+  statePartitionMetadataRecord,
+  type TopicWithShareState,
+} from "./state-topics.ts";
+
+export interface SharePartitionToInitialize extends SharePartitionKey {
+  readonly stateEpoch: number;
+  /** -1: determined by the first fetch. */
+  readonly startOffset: number;
+}
+
+interface Subscribed {
+  /** The group epoch. */
+  readonly epoch: number;
+  readonly topicNames: ReadonlySet<string>;
+}
+
+export function initializeMissingShareStates(
+  state: GroupState,
+  group: ShareGroup,
+  { epoch, topicNames }: Subscribed,
+  change: GroupChange,
+): SharePartitionToInitialize[] {
+  const missing = missingStates(state, group, topicNames);
+  if (missing.size === 0) return [];
+  change.records.push(initializingPartitionsRecord(state, group, missing));
+  return keysOf(group.id, missing).map((key) => ({ ...key, stateEpoch: epoch, startOffset: -1 }));
+}
+
+/** Partitions that are being initialized are skipped until the retry interval has passed without a response. */
+function missingStates(
+  { services, settings }: GroupState,
+  { states = emptyStatePartitionMetadata }: ShareGroup,
+  topicNames: ReadonlySet<string>,
+): PartitionsWithState {
+  const isFresh = services.nowMs() - states.sinceMs < settings().shareInitializeRetryMs;
+  const missing = new Map<string, TopicWithShareState>();
+  for (const name of topicNames) {
+    const topic = services.image().topics.topic(name);
+    if (topic === undefined) continue;
+    const initialized = states.initialized.get(topic.id)?.partitions;
+    if (initialized?.size === topic.partitions.size) continue;
+    const initializing = isFresh ? states.initializing.get(topic.id)?.partitions : undefined;
+    const partitions = [...topic.partitions.keys()].filter(
+      (each) => !initialized?.has(each) && !initializing?.has(each),
+    );
+    if (partitions.length > 0) missing.set(topic.id, { name, partitions: new Set(partitions) });
+  }
+  return missing;
+}
+
+/** A topic whose state was being deleted is initialized again. */
+export function initializingPartitionsRecord(
+  { services }: GroupState,
+  { id, states = emptyStatePartitionMetadata }: ShareGroup,
+  added: PartitionsWithState,
+) {
+  const initializing = mergePartitionSets(states.initializing, added);
+  const deleting = new Set([...states.deleting].filter((topicId) => !initializing.has(topicId)));
+  return statePartitionMetadataRecord(id, { ...states, initializing, deleting }, services.image());
+}

@@ -1,0 +1,17 @@
+/** The metadata of a committed offset is never too long for a broker. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { decodeOffsetMetadata } from "../formats/index.ts";
+import { ObservedStreamTime } from "../operators/observed-stream-time.ts";
+import { offsetMetadataText } from "./offset-metadata-text.ts";
+
+test("offset metadata includes the times of steps only while they fit, and Kafka Streams' times always", () => {
+  const processorTimesMs = new Map([["emitted", 5]]);
+  new ObservedStreamTime({ processorTimesMs }, "counts").observe(7);
+  const few = decodeOffsetMetadata(offsetMetadataText({ partitionTimeMs: 9, processorTimesMs }));
+  assert.deepEqual(few, { partitionTimeMs: 9, processorTimesMs });
+  for (let step = 0; step < 200; step++) new ObservedStreamTime({ processorTimesMs }, `counts-${step}`).observe(7);
+  const text = offsetMetadataText({ partitionTimeMs: 9, processorTimesMs });
+  assert(text.length < 4096);
+  assert.deepEqual(decodeOffsetMetadata(text), { partitionTimeMs: 9, processorTimesMs: new Map([["emitted", 5]]) });
+});

@@ -1,0 +1,136 @@
+/**
+ * Holds back the records of a task until its repartitioned tables have all rows that were written before them. The
+ * order of timestamps cannot do that: a row that is still in the table's source topic is not visible to the task.
+ *
+ * Each round takes the ends of the task's other topics, and then those of the source topics. It waits until the group
+ * has committed these, and until the task has processed the repartition topics as far as they were written by then.
+ */
+import type { Kafka } from "@samsa/client";
+import { committedOffsets, Deadline, offsetsForTimestamp, specialTimestamp } from "@samsa/client/internals";
+import { taskOpenTimeoutMs } from "./followers.ts";
+
+/** The delay between two checks of the progress doubles from the first value to the second. */
+const retryMsMin = 4;
+const retryMsMax = 128;
+
+export interface RepartitionedTableBarrierOptions {
+  readonly kafka: Kafka;
+  readonly applicationId: string;
+  readonly partition: number;
+  /** All topics of the task. */
+  readonly topics: readonly string[];
+  /** The source topic of each table, by its repartition topic. */
+  readonly tables: ReadonlyMap<string, string>;
+}
+
+interface TopicPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+interface Position extends TopicPartition {
+  readonly offset: number;
+}
+
+export class RepartitionedTableBarrier {
+  readonly #options: RepartitionedTableBarrierOptions;
+  /** Returns the offset up to which the task has processed a topic. */
+  readonly #processed: (topic: string) => number;
+  readonly #closing = new AbortController();
+  /** The records before these offsets may be processed, by topic. */
+  readonly #released = new Map<string, number>();
+  /** The ends of the source topics that the tables have reached. */
+  #reached = "";
+  #round: Promise<void> | undefined;
+
+  constructor(options: RepartitionedTableBarrierOptions, processed: (topic: string) => number) {
+    this.#options = options;
+    this.#processed = processed;
+  }
+
+  holds({ topic, offset }: Position): boolean {
+    return !this.#options.tables.has(topic) && offset >= (this.#released.get(topic) ?? 0);
+  }
+
+  /** Resolves when the record may be processed. */
+  async released(record: Position): Promise<void> {
+    while (this.holds(record)) {
+      this.#round ??= this.#runRound().finally(() => {
+        this.#round = undefined;
+      });
+      await this.#round;
+      // The round may have begun before the record was written.
+      if (this.holds(record)) await this.#deadline().sleep(retryMsMin);
+    }
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  async #runRound(): Promise<void> {
+    const { topics, tables, partition } = this.#options;
+    const own = topics.map((topic) => ({ topic, partition }));
+    const held = await this.#offsets(
+      own.filter(({ topic }) => !tables.has(topic)),
+      "latest",
+    );
+    // Committed rows may follow the start of an open transaction, so the round also waits for its end.
+    const sourceEnds = await this.#offsets(await this.#sourcePartitions(), "latest", false);
+    const reached = sourceEnds.map(({ topic, partition, offset }) => `${topic}-${partition}@${offset}`).join();
+    if (reached !== this.#reached) {
+      await this.#until(() => this.#areCommitted(sourceEnds));
+      // A transaction may be committed in the group before its marker has reached the repartition topic.
+      const repartitioned = own.filter(({ topic }) => tables.has(topic));
+      const ends = await this.#offsets(repartitioned, "latest", false);
+      await this.#until(async () => ends.every(({ topic, offset }) => this.#processed(topic) >= offset));
+      this.#reached = reached;
+    }
+    for (const { topic, offset } of held) this.#released.set(topic, offset);
+  }
+
+  async #sourcePartitions(): Promise<TopicPartition[]> {
+    const { kafka, tables } = this.#options;
+    const all: TopicPartition[] = [];
+    for (const topic of new Set(tables.values()))
+      for (const { partition } of (await kafka.cluster.topic(topic, this.#deadline())).partitions)
+        all.push({ topic, partition });
+    return all;
+  }
+
+  async #areCommitted(ends: readonly Position[]): Promise<boolean> {
+    const { kafka, applicationId } = this.#options;
+    const group = { groupId: applicationId, memberId: null, generation: -1 } as const;
+    const behind = before(ends, await committedOffsets(kafka.cluster, group, ends, this.#deadline()));
+    // Nothing is committed for a partition whose records were all deleted.
+    return behind.length === 0 || before(behind, await this.#offsets(behind, "earliest")).length === 0;
+  }
+
+  #offsets(
+    partitions: readonly TopicPartition[],
+    at: "earliest" | "latest",
+    isReadCommitted = true,
+  ): Promise<Position[]> {
+    const how = { isReadCommitted, deadline: this.#deadline() };
+    return offsetsForTimestamp(this.#options.kafka.cluster, partitions, specialTimestamp[at], how);
+  }
+
+  /** It has no timeout, because a table may be of any size, and the application may be paused. */
+  async #until(isDone: () => Promise<boolean>): Promise<void> {
+    for (let delayMs = retryMsMin; !(await isDone()); delayMs = Math.min(2 * delayMs, retryMsMax))
+      await this.#deadline().sleep(delayMs);
+  }
+
+  /** Throws if the barrier is closed. */
+  #deadline(): Deadline {
+    const deadline = new Deadline(this.#options.kafka.cluster.world.clock, taskOpenTimeoutMs, this.#closing.signal);
+    deadline.check();
+    return deadline;
+  }
+}
+
+/** The ends that the positions have not reached. */
+function before(ends: readonly Position[], positions: readonly Position[]): Position[] {
+  const offsets = new Map(positions.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
+  return ends.filter(({ topic, partition, offset }) => (offsets.get(`${topic}-${partition}`) ?? 0) < offset);
+}

@@ -1,0 +1,65 @@
+/**
+ * The running asynchronous work of a task's steps, and results that were not processed yet.
+ *
+ * Invariant: the result of ended work is processed only when the task takes it, so the task's steps never run
+ * concurrently.
+ */
+import type { TopicRecord } from "../records/topic-record.ts";
+
+export interface CompletedAsyncCall {
+  readonly step: string;
+  /** The record that started the work; undefined if a timer did. */
+  readonly record: TopicRecord | undefined;
+  /** Forwards the result, or throws the error of the work. */
+  readonly resume: () => void;
+}
+
+export class PendingAsyncCalls {
+  /** The number of running and ended works that were not taken. */
+  #count = 0;
+  readonly #ended: CompletedAsyncCall[] = [];
+  #nextEnd: PromiseWithResolvers<void> | undefined;
+
+  get isEmpty(): boolean {
+    return this.#count === 0;
+  }
+
+  /** Whether there is ended work to take. */
+  get hasEnded(): boolean {
+    return this.#ended.length > 0;
+  }
+
+  begin(): void {
+    this.#count++;
+  }
+
+  end(work: CompletedAsyncCall): void {
+    this.#ended.push(work);
+    this.#notify();
+  }
+
+  /** Returns the work that has ended first; undefined if there is none. */
+  take(): CompletedAsyncCall | undefined {
+    const work = this.#ended.shift();
+    if (work !== undefined) this.#count--;
+    return work;
+  }
+
+  /** Resolves when there is ended work to take, or when everything was dropped. */
+  ended(): Promise<void> {
+    if (this.#ended.length > 0) return Promise.resolve();
+    this.#nextEnd ??= Promise.withResolvers();
+    return this.#nextEnd.promise;
+  }
+
+  drop(): void {
+    this.#count = 0;
+    this.#ended.length = 0;
+    this.#notify();
+  }
+
+  #notify(): void {
+    this.#nextEnd?.resolve();
+    this.#nextEnd = undefined;
+  }
+}

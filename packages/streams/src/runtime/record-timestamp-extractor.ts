@@ -1,0 +1,57 @@
+/**
+ * Extracts the timestamps of a source's records before they are queued, because the queue is ordered by them.
+ *
+ * An error is kept until the record is processed, so that it can be skipped like any other.
+ */
+import { recordOriginOf } from "@samsa/client/internals";
+import { synchronous } from "../checks/synchronous.ts";
+import { wholeTimestamp } from "../checks/timestamps.ts";
+import type { TimestampExtractor } from "../graph/topology.ts";
+import { fromBytes } from "../records/record-bytes.ts";
+import type { RecordTypes } from "../records/stream-record.ts";
+import type { TopicRecord } from "../records/topic-record.ts";
+
+export class RecordTimestampExtractor {
+  readonly #timeOf: TimestampExtractor;
+  readonly #types: RecordTypes;
+  readonly #failures = new WeakMap<TopicRecord, unknown>();
+  /** The highest timestamp so far. */
+  #partitionTimeMs = -1;
+
+  constructor(timeOf: TimestampExtractor, types: RecordTypes) {
+    this.#timeOf = timeOf;
+    this.#types = types;
+  }
+
+  startAt(timeMs: number): void {
+    this.#partitionTimeMs = timeMs;
+  }
+
+  timed(record: TopicRecord): TopicRecord {
+    const { topic, key, value, headers } = record;
+    const types = this.#types;
+    try {
+      const ofKey = recordOriginOf(types.key as never, "key", record);
+      const ofValue = recordOriginOf(types.value as never, "value", record);
+      const content = {
+        key: key === null ? null : fromBytes(types.key, key, () => `a key of the topic ${topic}`, ofKey),
+        value: value === null ? null : fromBytes(types.value, value, () => `a value of the topic ${topic}`, ofValue),
+        timestamp: record.timestamp,
+        headers,
+      };
+      const given = synchronous(this.#timeOf(content, this.#partitionTimeMs));
+      // The task skips records with a negative time or without any. Null keeps the record's own.
+      const timestamp = given >= 0 ? wholeTimestamp(given ?? record.timestamp) : given;
+      if (timestamp > this.#partitionTimeMs) this.#partitionTimeMs = timestamp;
+      return { ...record, timestamp };
+    } catch (error) {
+      this.#failures.set(record, error);
+      return record;
+    }
+  }
+
+  /** Throws the error of the extractor for this record. */
+  check(record: TopicRecord): void {
+    if (this.#failures.has(record)) throw this.#failures.get(record);
+  }
+}

@@ -1,0 +1,288 @@
+/** The connected steps of one task, and the context that they use. An error names the step that has thrown it. */
+import { KafkaError } from "@samsa/client";
+import { Deadline, recordOriginOf, typeHeaderAppender } from "@samsa/client/internals";
+import { type Clock, type Logger, messageOf } from "@samsa/env";
+import { synchronous } from "../checks/synchronous.ts";
+import { topicFor } from "../graph/internal-topics.ts";
+import { parentsOf, type Step, type TopicNameExtractor, type Topology } from "../graph/topology.ts";
+import { type Operator, type OperatorContext, OperatorStartError, type Origin } from "../operators/operator.ts";
+import { fromBytes, toBytes } from "../records/record-bytes.ts";
+import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
+import type { TopicRecord } from "../records/topic-record.ts";
+import { StepError } from "./step-error.ts";
+import { TaskStores, type TaskStoresContext } from "./task-stores.ts";
+
+export interface TaskStepsContext extends TaskStoresContext {
+  readonly logger: Logger;
+  readonly clock: Clock;
+  /** The upper limit for asynchronous calls, whatever a step's own timeout is. */
+  readonly callMsMax?: number;
+  /** How often steps check for results that are due; once a second by default. */
+  readonly emitIntervalMs?: number;
+  /** Called when a processor requests an early commit. */
+  readonly requestCommit: () => void;
+  /** Undefined if results need no limit. */
+  readonly outputRoom?: OperatorContext["outputRoom"];
+}
+
+/** The parts of the task that its steps can see. */
+export interface TaskForSteps {
+  /** The current record; undefined while a timer runs. */
+  readonly record: TopicRecord | undefined;
+  readonly streamTimeMs: number;
+  readonly every: OperatorContext["every"];
+  readonly hold: (step: string) => ReturnType<OperatorContext["hold"]>;
+  readonly defer: (step: string, work: () => void) => void;
+  readonly bindRecord: OperatorContext["bindRecord"];
+  readonly processorTimesMs: OperatorContext["processorTimesMs"];
+}
+
+type Process = (record: StreamRecord) => void;
+
+/** The time limit for closing the steps, because the next owner of the task waits for it. */
+const closeMsMax = 30_000;
+
+export class TaskTopology {
+  readonly #topology: Topology;
+  readonly #context: TaskStepsContext;
+  readonly #task: TaskForSteps;
+  readonly #stores: TaskStores;
+  readonly #storeNames: ReadonlySet<string>;
+  /** The function that processes the records of each step, by the step's name. */
+  readonly #processes = new Map<string, Process>();
+  /** Each operator comes after its parents. */
+  readonly #operators: { readonly name: string; readonly operator: Operator }[] = [];
+  /** The origin of the forwarded record, if it was buffered before. */
+  #heldOrigin: Origin | undefined;
+  /** The operators that can be full. */
+  readonly #bounded: readonly Operator[];
+  readonly #flushing: readonly { readonly name: string; readonly operator: Operator }[];
+
+  /** In `steps`, each step comes after its parents. */
+  constructor(topology: Topology, steps: readonly Step[], context: TaskStepsContext, task: TaskForSteps) {
+    this.#topology = topology;
+    this.#context = context;
+    this.#task = task;
+    this.#stores = new TaskStores(topology, context, task);
+    this.#storeNames = new Set(steps.flatMap((step) => (step.kind === "processor" ? step.stores : [])));
+    for (const step of steps.toReversed()) {
+      const children = steps.filter((child) => parentsOf(child).includes(step.name)).map(({ name }) => name);
+      this.#processes.set(step.name, this.#processOf(step, children));
+    }
+    this.#flushing = this.#operators.filter(({ operator }) => operator.flush !== undefined);
+    this.#bounded = this.#operators.map(({ operator }) => operator).filter(({ isFull }) => isFull !== undefined);
+  }
+
+  /** Returns undefined if no step uses the store. */
+  store(name: string): unknown {
+    return this.#storeNames.has(name) ? this.#stores.get(name) : undefined;
+  }
+
+  get areFull(): boolean {
+    for (const operator of this.#bounded) if (operator.isFull) return true;
+    return false;
+  }
+
+  /** Without all of its steps the task cannot work. So an error here is no StepError, which could be skipped. */
+  start(): void {
+    for (const { name, operator } of this.#operators) {
+      try {
+        operator.start?.();
+      } catch (error) {
+        throw failure(name, "start", error);
+      }
+    }
+  }
+
+  flush(): void {
+    for (const { name, operator } of this.#flushing) this.inStep(name, () => operator.flush?.());
+  }
+
+  /** Closes all steps, even if one throws. */
+  async close(): Promise<void> {
+    const closings = this.#operators.map(async ({ name, operator }) => {
+      try {
+        const closing = Promise.resolve(operator.close?.());
+        await new Deadline(this.#context.clock, closeMsMax).within(closing, "it did not end");
+      } catch (error) {
+        throw failure(name, "close", error);
+      }
+    });
+    const outcomes = await Promise.allSettled(closings);
+    this.#stores.close();
+    for (const closing of outcomes) if (closing.status === "rejected") throw closing.reason;
+  }
+
+  /** Returns the function that processes the records of a source's topics. */
+  sourceProcess(source: string): (record: TopicRecord) => void {
+    const process = this.#processNamed(source);
+    const types = this.typesOf(source);
+    return ({ topic, key, value, timestamp, headers }) => {
+      try {
+        const ofKey = recordOriginOf(types.key as never, "key", { headers });
+        const ofValue = recordOriginOf(types.value as never, "value", { headers });
+        process({
+          key: key === null ? null : fromBytes(types.key, key, () => `a key of the topic ${topic}`, ofKey),
+          value: value === null ? null : fromBytes(types.value, value, () => `a value of the topic ${topic}`, ofValue),
+          timestamp,
+          headers,
+        });
+      } catch (error) {
+        throw this.#errorIn(source, error);
+      }
+    };
+  }
+
+  /** Runs `work` and throws its errors as StepErrors of this step. */
+  inStep(name: string, work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      throw this.#errorIn(name, error);
+    }
+  }
+
+  #processOf(step: Step, children: readonly string[]): Process {
+    const processes = new Map(children.map((child) => [child, this.#processNamed(child)]));
+    switch (step.kind) {
+      case "source":
+        return toAll(processes);
+      case "sink":
+        return this.#sinkProcess(step.name, step.topic);
+      case "global":
+        throw new Error(`${step.name} is in no task`);
+      case "processor":
+        return this.#operatorProcess(step.name, processes);
+    }
+  }
+
+  #operatorProcess(name: string, children: ReadonlyMap<string, Process>): Process {
+    const create = found(this.#topology.operators.get(name), name);
+    const operator = create(this.#operatorContext(name, children));
+    this.#operators.unshift({ name, operator });
+    return (record) => {
+      try {
+        operator.process(record);
+      } catch (error) {
+        throw this.#errorIn(name, error);
+      }
+    };
+  }
+
+  #operatorContext(step: string, children: ReadonlyMap<string, Process>): OperatorContext {
+    const { partition, clock, callMsMax = Number.POSITIVE_INFINITY, emitIntervalMs = 1000 } = this.#context;
+    const { logger, requestCommit, outputRoom = () => undefined } = this.#context;
+    const task = this.#task;
+    const steps = this;
+    const forward = toAll(children);
+    return {
+      partition,
+      clock,
+      callMsMax,
+      emitIntervalMs,
+      get origin() {
+        return steps.#heldOrigin ?? task.record;
+      },
+      get streamTimeMs() {
+        return task.streamTimeMs;
+      },
+      get nowMs() {
+        return clock.nowMs();
+      },
+      forward,
+      forwardFrom: (origin, record) => this.#forwardFrom(origin, record, forward),
+      forwardTo(child, record) {
+        const process = children.get(child);
+        if (process === undefined) throw new KafkaError("BAD_OPTION", `there is no step ${child} behind ${step}`);
+        process(record);
+      },
+      store: (name) => this.#stores.get(name),
+      print: (text, label = step) => logger.info(`[${label}]: ${text}`),
+      skip: (reason) => logger.warn(`${step} skips a record: ${reason}`),
+      reportLate: (reason) => {
+        for (const report of this.#topology.lateListeners) report(reason);
+      },
+      every: (timer) => task.every({ ...timer, run: (timeMs) => this.inStep(step, () => timer.run(timeMs)) }),
+      hold: () => task.hold(step),
+      defer: (work) => task.defer(step, work),
+      bindRecord: task.bindRecord,
+      outputRoom,
+      requestCommit,
+      processorTimesMs: task.processorTimesMs,
+    };
+  }
+
+  #forwardFrom(origin: Origin, record: StreamRecord, forward: Process): void {
+    const before = this.#heldOrigin;
+    this.#heldOrigin = origin;
+    try {
+      forward(record);
+    } finally {
+      this.#heldOrigin = before;
+    }
+  }
+
+  #sinkProcess(name: string, to: string | TopicNameExtractor): Process {
+    const types = this.typesOf(name);
+    const fixedTopic = typeof to === "string" ? topicFor(this.#topology, this.#context.applicationId, to) : undefined;
+    const partitionOf = this.#topology.partitioners.get(name);
+    const completeHeaders = typeHeaderAppender<StreamRecord["headers"]>(types as never);
+    return (record) => {
+      const { key, value, timestamp, headers } = record;
+      try {
+        const topic = fixedTopic ?? topicOf(to as TopicNameExtractor, record);
+        const result = {
+          topic,
+          partition:
+            partitionOf && ((partitionCount: number) => synchronous(partitionOf(record, partitionCount)) ?? undefined),
+          key: key === null ? null : toBytes(types.key, key, () => `a key for the topic ${topic}`),
+          value: value === null ? null : toBytes(types.value, value, () => `a value for the topic ${topic}`),
+          timestamp,
+          headers: completeHeaders(headers),
+        };
+        this.#context.send(result, name, this.#task.record);
+      } catch (error) {
+        throw this.#errorIn(name, error);
+      }
+    };
+  }
+
+  /** An error from a child step is already a `StepError` and is not changed. */
+  #errorIn(step: string, error: unknown): Error {
+    if (error instanceof OperatorStartError) return failure(step, "start", error.cause);
+    return error instanceof StepError ? error : new StepError(step, this.#task.record, error);
+  }
+
+  #processNamed(step: string): Process {
+    return found(this.#processes.get(step), step);
+  }
+
+  /** Returns the types with which a source reads or a sink writes. */
+  typesOf(step: string): RecordTypes {
+    return found(this.#topology.types.get(step), step);
+  }
+}
+
+function topicOf(to: TopicNameExtractor, record: StreamRecord): string {
+  const topic: unknown = synchronous(to(record));
+  if (typeof topic === "string" && topic !== "") return topic;
+  throw new KafkaError("BAD_VALUE", `invalid topic name for the record: ${JSON.stringify(topic)}`);
+}
+
+function failure(step: string, what: "start" | "close", error: unknown): Error {
+  const reason = messageOf(error);
+  return new Error(`${step} cannot ${what}: ${reason}`, { cause: error });
+}
+
+function toAll(steps: ReadonlyMap<string, Process>): Process {
+  const processes = [...steps.values()];
+  return (record) => {
+    for (const process of processes) process(record);
+  };
+}
+
+/** The topology always has what its steps need, so a missing value is a bug. */
+function found<Value>(value: Value | undefined, name: string): Value {
+  if (value === undefined) throw new Error(`the topology has nothing for ${name}`);
+  return value;
+}

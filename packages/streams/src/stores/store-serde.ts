@@ -1,0 +1,38 @@
+/** Serializes the keys and values of one store. Errors contain the store's name. */
+
+import { fromBytes, toBytes } from "../records/record-bytes.ts";
+import type { RecordTypes } from "../records/stream-record.ts";
+import type { ValueAndTimestamp } from "./key-value-store.ts";
+
+export class StoreSerde<Key, Value> {
+  readonly #types: RecordTypes<Key, Value>;
+  readonly #store: string;
+
+  constructor(types: RecordTypes<Key, Value>, store: string) {
+    this.#types = types;
+    this.#store = store;
+  }
+
+  ofKey(key: Key): Buffer {
+    return toBytes(this.#types.key, key, this.#keyName);
+  }
+
+  toKey(bytes: Buffer): Key {
+    return fromBytes(this.#types.key, bytes, this.#keyName);
+  }
+
+  ofValue(value: Value): Buffer {
+    return toBytes(this.#types.value, value, this.#valueName);
+  }
+
+  toValue(bytes: Buffer): Value {
+    return fromBytes(this.#types.value, bytes, this.#valueName);
+  }
+
+  toStored({ value, timestamp }: ValueAndTimestamp<Buffer>): ValueAndTimestamp<Value> {
+    return { value: this.toValue(value), timestamp };
+  }
+
+  readonly #keyName = (): string => `a key of the store ${this.#store}`;
+  readonly #valueName = (): string => `a value of the store ${this.#store}`;
+}
