@@ -7,10 +7,18 @@ import { parseJson, printJson } from "@samsa/values";
 import { nestedFieldCount } from "../columns/nested-evolution.ts";
 import { LakeError } from "../lake-error.ts";
 import { lacksKeyColumn } from "../latest/required-columns.ts";
-import { rolledBackColumns } from "../table/replaced-columns.ts";
-import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
+import { currentManifests } from "../table/live-files.ts";
+import {
+  branchProblems,
+  hasReplacedColumns,
+  outdatedFileProblem,
+  rolledBackColumns,
+} from "../table/replaced-columns.ts";
+import { featureProblem } from "../table/supported-features.ts";
+import { currentSnapshot, isSameId, type TableMetadata } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 import { applyUpdates, type CommitRequirement, checkRequirements, type MetadataUpdate } from "../table/updates.ts";
+import type { Warehouse } from "../table/warehouse.ts";
 import type { CatalogPermissions } from "../topics/permissions.ts";
 import type { Tables } from "../topics/tables.ts";
 import { withoutMergeSnapshot } from "./merges-files.ts";
@@ -118,6 +126,7 @@ export class Catalog {
     const changed = checkUpdates(version.metadata, updates, nowMs);
     const besidesMerge = await withoutMergeSnapshot(versions.warehouse, version.metadata, changed);
     if (mayRemoveRows(version.metadata, besidesMerge)) await permissions.require("DELETE", this.#tables.topicOf(table));
+    await checkAddedFiles(versions.warehouse, changed, updates);
     try {
       return loaded(await versions.commit(version, { requirements, updates, nowMs }));
     } catch (error) {
@@ -155,7 +164,26 @@ function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[
       "refused",
       "The column kafka_key cannot be dropped: the table needs it to find the latest row of each key.",
     );
+  const known = [featureProblem(metadata), ...branchProblems(metadata)];
+  const problem = [featureProblem(changed), ...branchProblems(changed)].find((each) => each && !known.includes(each));
+  if (problem !== undefined) throw new LakeError("refused", problem);
   return changed;
+}
+
+/** Rejects with `LakeError` if a new snapshot adds a file whose values could not be read. */
+async function checkAddedFiles(
+  warehouse: Warehouse,
+  changed: TableMetadata,
+  updates: readonly MetadataUpdate[],
+): Promise<void> {
+  for (const update of updates) {
+    if (update.action !== "add-snapshot" || !hasReplacedColumns(changed)) continue;
+    const id = update.snapshot["snapshot-id"];
+    const manifests = await currentManifests(warehouse, { ...changed, "current-snapshot-id": id });
+    const added = manifests.flatMap(({ entries }) => entries.filter((entry) => isSameId(entry.snapshot_id ?? -1, id)));
+    const problem = outdatedFileProblem(changed, added);
+    if (problem !== undefined) throw new LakeError("refused", problem);
+  }
 }
 
 interface CommitBody {

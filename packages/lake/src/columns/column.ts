@@ -86,6 +86,11 @@ export function childrenOf(type: ColumnType): readonly Column[] {
   ];
 }
 
+/** The columns, each followed by everything that is nested in it. */
+export function withNested(columns: readonly Column[]): readonly Column[] {
+  return columns.flatMap((column) => [column, ...withNested(childrenOf(column.type))]);
+}
+
 /**
  * Other engines can add columns of any type, such as `fixed[16]` or a struct with required fields. Samsa's files do not
  * have those, and engines read them as null.

@@ -55,6 +55,8 @@ export interface DecodedValue {
   readonly isTombstone?: boolean;
   /** Whether it deletes all earlier rows of a table with the latest rows. */
   readonly isTruncation?: boolean;
+  /** Whether it would do so, but its table is of an earlier release. */
+  readonly isIgnoredTruncation?: boolean;
   /** Whether it updates or deletes a row that has no key. */
   readonly isUnapplied?: boolean;
   /** For rows of a database or of SQL in a table with the latest rows. See `keyForm`. */

@@ -6,7 +6,13 @@
  */
 import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
-import { currentSchema, currentSnapshot, type TableMetadata, type TableSchema } from "../table/table-metadata.ts";
+import {
+  createdProperty,
+  currentSchema,
+  currentSnapshot,
+  type TableMetadata,
+  type TableSchema,
+} from "../table/table-metadata.ts";
 import type { TableChange, TableVersion, TableVersions } from "../table/table-versions.ts";
 import type { CommitRequirement, MetadataUpdate } from "../table/updates.ts";
 import type { Warehouse } from "../table/warehouse.ts";
@@ -81,7 +87,11 @@ export class CatalogVersions implements TableVersions {
 
   async create(metadata: TableMetadata): Promise<TableVersion> {
     const { catalog, table } = this.#options;
-    const properties = { ...tableProperties, ...metadata.properties };
+    const properties = {
+      ...tableProperties,
+      ...metadata.properties,
+      [createdProperty]: String(metadata["last-updated-ms"]),
+    };
     const body = { name: table, schema: currentSchema(metadata), properties };
     const create = () => catalog.request("POST", `${catalog.namespacePath}/tables`, body);
     try {
@@ -124,7 +134,7 @@ export class CatalogVersions implements TableVersions {
     // Catalogs do not add a schema that is there.
     const known = metadata.schemas.find((each) => fieldsOf(each) === fieldsOf(schema));
     const removals = Object.keys(metadata.properties).filter(
-      (name) => name.startsWith(ownPrefix) && next.properties[name] === undefined,
+      (name) => name.startsWith(ownPrefix) && name !== createdProperty && next.properties[name] === undefined,
     );
     const updates: readonly MetadataUpdate[] = [
       ...(main === undefined ? [] : [{ action: "remove-snapshot-ref", "ref-name": "main" } as const]),
@@ -181,14 +191,12 @@ function requirementsOf(metadata: TableMetadata, updates: readonly MetadataUpdat
   const always = [
     { type: "assert-table-uuid", uuid: metadata["table-uuid"] },
     { type: "assert-ref-snapshot-id", ref: "main", "snapshot-id": snapshotId },
+    // The rows were checked against this schema.
+    { type: "assert-current-schema-id", "current-schema-id": metadata["current-schema-id"] },
   ] as const;
   if (!updates.some(({ action }) => action === "add-schema")) return always;
   // Another engine may have added a column, which changes no snapshot.
-  return [
-    ...always,
-    { type: "assert-last-assigned-field-id", "last-assigned-field-id": metadata["last-column-id"] },
-    { type: "assert-current-schema-id", "current-schema-id": metadata["current-schema-id"] },
-  ];
+  return [...always, { type: "assert-last-assigned-field-id", "last-assigned-field-id": metadata["last-column-id"] }];
 }
 
 /** Older catalogs accept only one snapshot in each update. */

@@ -50,10 +50,12 @@ function matches(node: SchemaTree, type: ColumnType): boolean {
 }
 
 function leafMatches(element: SchemaElement, type: PrimitiveType): boolean {
+  // The reader takes all integers for signed ones.
+  const { logical_type: logical, converted_type: converted, scale = 0 } = element;
+  if (converted?.startsWith("UINT") === true || (logical?.type === "INTEGER" && !logical.isSigned)) return false;
   if (type.startsWith("time")) return element.type === "INT64" && timeUnitOf(element) === "MICROS";
   const decimal = parseDecimalType(type);
   if (decimal === undefined) return physicalTypes[type]?.includes(element.type) === true;
-  const { logical_type: logical, converted_type: converted, scale = 0 } = element;
   return logical?.type === "DECIMAL"
     ? logical.scale === decimal.scale
     : converted === "DECIMAL" && scale === decimal.scale;

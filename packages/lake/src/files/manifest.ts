@@ -51,6 +51,9 @@ const mapById = (key: number, value: number, type: string) => ({
   items: { type: "record", name: `k${key}_v${value}`, fields: [field("key", "int", key), field("value", type, value)] },
 });
 
+const listOf = (items: unknown, id: number) => ({ type: "array", items, "element-id": id });
+
+/** With the fields that only other engines fill, because their entries move to Samsa's manifests. */
 const dataFileSchema = {
   type: "record",
   name: "r2",
@@ -64,8 +67,12 @@ const dataFileSchema = {
     optional("column_sizes", mapById(117, 118, "long"), 108),
     optional("value_counts", mapById(119, 120, "long"), 109),
     optional("null_value_counts", mapById(121, 122, "long"), 110),
+    optional("nan_value_counts", mapById(138, 139, "long"), 137),
     optional("lower_bounds", mapById(126, 127, "bytes"), 125),
     optional("upper_bounds", mapById(129, 130, "bytes"), 128),
+    optional("key_metadata", "bytes", 131),
+    optional("split_offsets", listOf("long", 133), 132),
+    optional("sort_order_id", "int", 140),
   ],
 };
 
@@ -78,6 +85,17 @@ const entrySchema: AvroSchema = {
     optional("sequence_number", "long", 3),
     optional("file_sequence_number", "long", 4),
     field("data_file", dataFileSchema, 2),
+  ],
+};
+
+const partitionSummarySchema = {
+  type: "record",
+  name: "r508",
+  fields: [
+    field("contains_null", "boolean", 509),
+    optional("contains_nan", "boolean", 518),
+    optional("lower_bound", "bytes", 510),
+    optional("upper_bound", "bytes", 511),
   ],
 };
 
@@ -98,6 +116,8 @@ const listSchema: AvroSchema = {
     field("added_rows_count", "long", 512),
     field("existing_rows_count", "long", 513),
     field("deleted_rows_count", "long", 514),
+    optional("partitions", listOf(partitionSummarySchema, 508), 507),
+    optional("key_metadata", "bytes", 519),
   ],
 };
 

@@ -31,6 +31,9 @@ export class ParquetFile {
   readonly #adders: AddCell[] = [];
   /** Of each column. */
   readonly #firstLeaves: number[] = [];
+  readonly #ids: readonly number[];
+  /** Of each column, 1 if a null was added. */
+  readonly #nulls: Uint8Array;
   readonly #bytes = new ByteWriter();
   readonly #groups: RowGroup[] = [];
   readonly #group: ByteCount = { bytes: 0 };
@@ -41,6 +44,8 @@ export class ParquetFile {
   constructor(columns: readonly Column[]) {
     const { elements, nodes } = parquetSchema(columns);
     this.#elements = elements;
+    this.#ids = columns.map(({ id }) => id);
+    this.#nulls = new Uint8Array(columns.length);
     for (const node of nodes) {
       this.#firstLeaves.push(this.#leaves.length);
       this.#adders.push(this.#adderOf(node));
@@ -50,6 +55,11 @@ export class ParquetFile {
 
   get rows(): number {
     return this.#rows;
+  }
+
+  /** Whether the file lacks the column with this id, or a row has null in it. Copied rows do not count. */
+  hasNull(id: number): boolean {
+    return this.#nulls[this.#ids.indexOf(id)] !== 0;
   }
 
   /** `cells`: the values of each column. */
@@ -62,6 +72,7 @@ export class ParquetFile {
 
   /** Each column gets one value or null, then `endRow` follows. */
   addCell(column: number, cell: Cell): void {
+    if (cell === null) this.#nulls[column] = 1;
     (this.#adders[column] as AddCell)(cell, 0);
   }
 

@@ -10,7 +10,7 @@ import { readParquetParts } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
 import { currentManifests, isDeleteManifest, type ListedManifest } from "../table/live-files.ts";
 import { readDeletes } from "../table/row-deletes.ts";
-import { currentSnapshot, nameMappingIdsOf, type TableMetadata, topicOf } from "../table/table-metadata.ts";
+import { currentSnapshot, lineageOf, nameMappingIdsOf, type TableMetadata, topicOf } from "../table/table-metadata.ts";
 import type { TableVersions } from "../table/table-versions.ts";
 
 /** For all tables of a node together. A key takes about a hundred bytes. */
@@ -242,15 +242,13 @@ export class KeyIndex {
 
 /** Whether the current snapshot or one of its ancestors has the id. False if expired snapshots are between them. */
 function descendsFrom(metadata: TableMetadata, ancestor: string): boolean {
-  const parents = new Map(metadata.snapshots.map((each) => [String(each["snapshot-id"]), each["parent-snapshot-id"]]));
-  let id = String(metadata["current-snapshot-id"]);
-  // The count ends the loop if an engine has committed a cycle.
-  for (let steps = parents.size; steps > 0 && id !== ancestor && parents.has(id); steps--) id = String(parents.get(id));
-  return id === ancestor;
+  return lineageOf(metadata, metadata["current-snapshot-id"]).some((each) =>
+    [each["snapshot-id"], each["parent-snapshot-id"] ?? -1].map(String).includes(ancestor),
+  );
 }
 
 /** A delete file applies only to the data files of its own partition, and Samsa's have none. */
-function partitionedError({ location }: TableMetadata): LakeError {
+export function partitionedError({ location }: TableMetadata): LakeError {
   const table = location.slice(location.lastIndexOf("/") + 1);
   return new LakeError(
     "refused",

@@ -1,12 +1,10 @@
 /** Other engines change the schema or the snapshots of a table while Samsa writes it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createSimulation } from "@samsa/env/simulated";
 import { printJson } from "@samsa/values";
 import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
-import { Catalog } from "../catalog/catalog.ts";
-import type { Column, StructColumnType } from "../columns/column.ts";
+import type { StructColumnType } from "../columns/column.ts";
 import { writeAvro } from "../files/avro-file.ts";
 import { type DataFile, readManifestList, writeManifestList } from "../files/manifest.ts";
 import { mergeFiles } from "../maintenance/merge-files.ts";
@@ -15,44 +13,26 @@ import { addedManifestEntry } from "../table/data-files.ts";
 import { currentManifests, deletedRows } from "../table/live-files.ts";
 import { rolledBackColumns } from "../table/replaced-columns.ts";
 import { storeDeletes } from "../table/row-deletes.ts";
-import { type NewSnapshot, snapshotChange } from "../table/snapshot-changes.ts";
+import { snapshotChange } from "../table/snapshot-changes.ts";
 import { MetadataFileVersions } from "../table/stored-versions.ts";
 import { currentSchema, currentSnapshot } from "../table/table-metadata.ts";
-import { applyUpdates, type MetadataUpdate } from "../table/updates.ts";
+import { applyUpdates } from "../table/updates.ts";
 import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
+import {
+  commit,
+  commitFiles,
+  commitInCatalog,
+  dropColumn,
+  engineWorld,
+  filePaths,
+  rollback,
+  schemaChange,
+} from "../testing/other-engine.ts";
 import { tableWarningsOf } from "../topics/commit-warnings.ts";
 import { KeyIndex } from "./key-index.ts";
 
+const { random, clock } = engineWorld;
 const record = (key: string, n: number, partition = 0) => ({ key, value: `{"n":${n}}`, partition });
-
-async function commit(table: MemoryTable, updates: readonly MetadataUpdate[]): Promise<void> {
-  const versions = new MetadataFileVersions(table.store.warehouse, memoryTopic);
-  await versions.commit((await versions.load()) ?? assert.fail(), { updates, nowMs: 1 });
-}
-
-function commitInCatalog(table: MemoryTable, updates: readonly MetadataUpdate[]): Promise<unknown> {
-  const versions = new MetadataFileVersions(table.store.warehouse, memoryTopic);
-  const tables = { topicOf: () => memoryTopic, writerOf: () => ({ versions }), load: () => versions.load() };
-  const request = { method: "POST", path: ["namespaces", "kafka", "tables", memoryTopic] };
-  return new Catalog(tables as never, () => 1).handle(
-    { ...request, query: new URLSearchParams(), body: printJson({ updates }) },
-    { require: async () => {} } as never,
-  );
-}
-
-const { random, clock } = createSimulation({ seed: 2 }).world("engine");
-
-async function commitFiles(table: MemoryTable, files: Pick<NewSnapshot, "entries" | "deletes">): Promise<void> {
-  const metadata = await table.metadata();
-  const snapshot = { ...files, operation: "overwrite", schema: currentSchema(metadata), nowMs: 1 } as const;
-  await commit(table, (await snapshotChange({ warehouse: table.store.warehouse, random }, metadata, snapshot)).updates);
-}
-
-/** Returns the updates that make the table's present snapshot the current one again. */
-async function rollback(table: MemoryTable): Promise<readonly MetadataUpdate[]> {
-  const { "snapshot-id": id } = currentSnapshot(await table.metadata()) ?? assert.fail();
-  return [{ action: "set-snapshot-ref", "ref-name": "main", type: "branch", "snapshot-id": id }];
-}
 
 /** Like `add_files` of Spark and pyiceberg: the file has no field ids, and a property maps its names to them. */
 async function importRow(table: MemoryTable, key: string): Promise<string> {
@@ -70,24 +50,6 @@ async function importRow(table: MemoryTable, key: string): Promise<string> {
   await commitFiles(table, { entries: [addedManifestEntry({ ...file, file_size_in_bytes: bytes.length })] });
   return path;
 }
-
-async function filePaths(table: MemoryTable): Promise<readonly string[]> {
-  const manifests = await currentManifests(table.store.warehouse, await table.metadata());
-  return manifests.flatMap(({ entries }) => entries.map(({ data_file }) => data_file.file_path));
-}
-
-async function schemaChange(
-  table: MemoryTable,
-  change: (column: Column) => Column | readonly [],
-): Promise<readonly MetadataUpdate[]> {
-  const fields = currentSchema(await table.metadata()).fields.flatMap(change);
-  return [
-    { action: "add-schema", schema: { type: "struct", "schema-id": -1, fields } },
-    { action: "set-current-schema", "schema-id": -1 },
-  ];
-}
-
-const drop = (table: MemoryTable, name: string) => schemaChange(table, (each) => (each.name === name ? [] : each));
 
 test("merging and widening keep the values of a struct to which an engine has added an unsupported field", async () => {
   const table = new MemoryTable({ listedColumns: "address struct<city string>" });
@@ -136,7 +98,7 @@ test("the key index reads no data file twice while snapshots follow each other",
 test("a latest-row table refuses to drop kafka_key, and stops if another catalog drops it", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
-  const updates = await drop(table, "kafka_key");
+  const updates = await dropColumn(table, "kafka_key");
   await assert.rejects(commitInCatalog(table, updates), /kafka_key cannot be dropped/);
   await commit(table, updates);
   await assert.rejects(table.send(record("a", 2)), /kafka_key.*samsa tables rebuild orders/);
@@ -148,7 +110,7 @@ for (const name of ["kafka_partition", "kafka_timestamp"])
     test(`a latest-row table of ${partition + 1} partitions without ${name} applies records in the order of offsets`, async () => {
       const table = new MemoryTable({ isLatest: true });
       await table.send(record("a", 1, partition));
-      await commitInCatalog(table, await drop(table, name));
+      await commitInCatalog(table, await dropColumn(table, name));
       for (const n of [2, 3]) await table.send({ ...record("a", n, partition), timestamp: 1000 - n });
       assert.deepEqual(await table.rows(), [{ n: 3 }]);
       assert.equal(
@@ -261,6 +223,7 @@ for (const [fault, column, isMerged] of [
   ["no field ids", { name: "n", type: "INT64", value: 1n }, false],
   ["milliseconds", { name: "t", field_id: 3, type: "INT64", converted_type: "TIMESTAMP_MILLIS", value: 1n }, false],
   ["another type", { name: "k", field_id: 2, type: "DOUBLE", value: 1 }, false],
+  ["unsigned integers", { name: "k", field_id: 2, type: "INT32", converted_type: "UINT_32", value: 1 }, false],
   ["a narrower type", { name: "k", field_id: 2, type: "INT32", value: 1 }, true],
 ] as const)
   test(`merging and widening ${isMerged ? "rewrite" : "leave"} another engine's file with ${fault}`, async () => {
@@ -314,18 +277,22 @@ test("the key index reads an imported file with a renamed key column and times i
   assert.equal(index.find("b")?.timestampMs, 5000);
 });
 
-test("a latest-row table stops if an engine has moved keys into partitioned files", async () => {
-  const table = new MemoryTable({ isLatest: true });
-  await table.send(record("a", 1));
-  const { warehouse } = table.store;
-  const { "manifest-list": list } = currentSnapshot(await table.metadata()) ?? assert.fail();
-  const manifests = (await readManifestList(await warehouse.read(list))).map((each) => ({
-    ...each,
-    partition_spec_id: 1,
-  }));
-  await warehouse.write(list, await writeManifestList(manifests, { id: 1, parentId: undefined, sequenceNumber: 1 }));
-  await assert.rejects(table.send(record("a", 2)), /partitioned.*samsa tables rebuild/);
-});
+for (const [change, first, second] of [
+  ["replace", record("a", 1), record("a", 2)],
+  ["truncate", '{"n":1}', '{"op":"t","source":{},"before":null,"after":null}'],
+] as const)
+  test(`a latest-row table stops if a record would ${change} rows in partitioned files`, async () => {
+    const table = new MemoryTable({ isLatest: true });
+    await table.send(first);
+    const { warehouse } = table.store;
+    const { "manifest-list": list } = currentSnapshot(await table.metadata()) ?? assert.fail();
+    const manifests = (await readManifestList(await warehouse.read(list))).map((each) => ({
+      ...each,
+      partition_spec_id: 1,
+    }));
+    await warehouse.write(list, await writeManifestList(manifests, { id: 1, parentId: undefined, sequenceNumber: 1 }));
+    await assert.rejects(table.send(second), /partitioned.*samsa tables rebuild/);
+  });
 
 test("a table with format version 3 gets no snapshot", async () => {
   const table = new MemoryTable();

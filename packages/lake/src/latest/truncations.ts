@@ -7,6 +7,7 @@ import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
 import { currentManifests, deletedRows, isDeleteManifest } from "../table/live-files.ts";
 import { nameMappingIdsOf } from "../table/table-metadata.ts";
+import { partitionedError } from "./key-index.ts";
 import type { LatestRecords } from "./latest-records.ts";
 import type { LatestRowsTable } from "./unchanged-values.ts";
 
@@ -26,7 +27,7 @@ export function isTruncated(truncations: readonly Origin[], { partition, offset,
   );
 }
 
-/** Adds the table's rows that the truncations delete. Rejects with `ObjectStoreError`. */
+/** Adds the table's rows that the truncations delete. Rejects with `ObjectStoreError`, or with `LakeError`. */
 export async function withTruncatedRows(
   { warehouse, metadata }: Omit<LatestRowsTable, "index">,
   latest: LatestRecords,
@@ -56,5 +57,7 @@ export async function withTruncatedRows(
     }
     if (positions.size > 0) deleted.set(file.file_path, positions);
   }
+  const partitioned = manifests.flatMap((each) => (each.manifest.partition_spec_id === 0 ? [] : each.entries));
+  if (partitioned.some(({ data_file }) => deleted.has(data_file.file_path))) throw partitionedError(metadata);
   return { records: latest.records, deleted, unfitDeleted };
 }

@@ -68,9 +68,9 @@ export class Maintenance {
     const { versions, clock, exclusively } = this.#options;
     return exclusively(async () => {
       const version = await versions.load();
-      const updates = version === undefined ? [] : expiredSnapshots(version.metadata, clock.nowMs());
-      if (version !== undefined && updates.length > 0)
-        await versions.commit(version, { updates, nowMs: clock.nowMs() });
+      if (version === undefined) return;
+      const updates = await expiredSnapshots(versions.warehouse, version.metadata, clock.nowMs());
+      if (updates.length > 0) await versions.commit(version, { updates, nowMs: clock.nowMs() });
     });
   }
 

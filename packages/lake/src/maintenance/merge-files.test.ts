@@ -177,20 +177,21 @@ test("a large data file is rewritten when most of its rows are deleted, unless i
   );
 });
 
-test("snapshot expiry keeps the last 100 snapshots, and thins out older ones to one per minute or hour", () => {
+test("snapshot expiry keeps the last 100 snapshots, and thins out older ones to one per minute or hour", async () => {
+  const { warehouse } = await openTable();
   const nowMs = startMs;
   const snapshot = (id: number, ageMs: number) => ({ "snapshot-id": id, "timestamp-ms": nowMs - ageMs }) as Snapshot;
   // One in each second of two hours, the newest last.
   const snapshots = Array.from({ length: 7200 }, (_, index) => snapshot(index, (7199 - index) * 1000));
   const metadata = { refs: { old: { type: "tag", "snapshot-id": 5 } }, snapshots } as unknown as TableMetadata;
-  const [update] = expiredSnapshots(metadata, nowMs);
+  const [update] = await expiredSnapshots(warehouse, metadata, nowMs);
   assert(update?.action === "remove-snapshots");
   const expired = new Set(update["snapshot-ids"]);
   const kept = snapshots.filter(({ "snapshot-id": id }) => !expired.has(id));
   assert(kept.length > 155 && kept.length < 170, String(kept.length));
   assert(kept.some((each) => each["snapshot-id"] === 5));
   assert.deepEqual(kept.slice(-100), snapshots.slice(-100));
-  assert.deepEqual(expiredSnapshots({ ...metadata, snapshots: kept }, nowMs), []);
+  assert.deepEqual(await expiredSnapshots(warehouse, { ...metadata, snapshots: kept }, nowMs), []);
 });
 
 test("orphan removal deletes files that no snapshot references, but never recent files", async () => {

@@ -19,8 +19,10 @@ import {
   type ListedManifest,
   liveRows,
 } from "../table/live-files.ts";
+import { outdatedFileProblem } from "../table/replaced-columns.ts";
 import { type DeletedRows, storeDeletes } from "../table/row-deletes.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
+import { checkFeatures } from "../table/supported-features.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 
 /** Fewer files are not worth a commit. */
@@ -45,16 +47,19 @@ export interface MergeOptions extends TableAccess {
 
 /**
  * Resolves to the number of files that were merged; 0 if there is nothing to do, or if they have changed meanwhile. Rejects
- * with `ObjectStoreError`, or with a conflict.
+ * with `ObjectStoreError`, with a conflict, or with `LakeError` if a merge would change values.
  */
 export async function mergeFiles(options: MergeOptions): Promise<number> {
   const { warehouse, versions } = options;
   const version = await versions.load();
   if (version === undefined) return 0;
+  checkFeatures(version.metadata);
   const manifests = await currentManifests(warehouse, version.metadata);
   const deleted = await deletedRows(warehouse, manifests);
   if (deleted === undefined) return 0;
   const files = manifests.filter((each) => !isDeleteManifest(each)).flatMap(({ entries }) => entries);
+  const problem = outdatedFileProblem(version.metadata, files);
+  if (problem !== undefined) throw new LakeError("refused", problem);
   const chosen = await chooseFiles(options, version.metadata, files, deleted);
   const filesOfDeletes = manifests.filter(isDeleteManifest).reduce((sum, { entries }) => sum + entries.length, 0);
   // Spark leaves the deletes of the files that it has merged, and the table's count of rows is too low until they are gone.

@@ -6,6 +6,7 @@
  */
 import { readManifest, readManifestList } from "../files/manifest.ts";
 import { fileCreationMs } from "../table/file-names.ts";
+import { createdProperty } from "../table/table-metadata.ts";
 import type { TableVersions } from "../table/table-versions.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 
@@ -19,17 +20,23 @@ export async function removeOrphans(warehouse: Warehouse, versions: TableVersion
   const { location, snapshots, properties } = version.metadata;
   // Snapshots that this metadata does not list may need the files, such as those in Nessie's branches.
   if (properties["gc.enabled"]?.toLowerCase() === "false") return 0;
-  const needed = new Set<string>();
+  const [needed, read] = [new Set<string>(), new Set<string>()];
   for (const { "manifest-list": list } of snapshots) {
-    needed.add(list);
+    needed.add(nameOf(list));
     for (const { manifest_path } of await readManifestList(await warehouse.read(list))) {
-      if (needed.has(manifest_path)) continue;
-      needed.add(manifest_path);
+      if (read.has(manifest_path)) continue;
+      read.add(manifest_path);
+      needed.add(nameOf(manifest_path));
       for (const { data_file } of await readManifest(await warehouse.read(manifest_path)))
-        needed.add(data_file.file_path);
+        needed.add(nameOf(data_file.file_path));
     }
   }
-  const isOrphan = (url: string) => !needed.has(url) && (fileCreationMs(url) ?? nowMs) < nowMs - youngMs;
+  // A table that was renamed in its catalog keeps its location, which the next table with its name can get, too.
+  const createdMs = Number(properties[createdProperty] ?? 0);
+  const isOrphan = (url: string) => {
+    const writtenMs = fileCreationMs(url) ?? nowMs;
+    return !needed.has(nameOf(url)) && writtenMs >= createdMs && writtenMs < nowMs - youngMs;
+  };
   const orphans: string[] = [];
   const metadata: string[] = [];
   for await (const { key } of warehouse.list(location)) {
@@ -40,4 +47,9 @@ export async function removeOrphans(warehouse: Warehouse, versions: TableVersion
   for (let first = 0; first < orphans.length; first += deletedAtOnce)
     await warehouse.delete(orphans.slice(first, first + deletedAtOnce));
   return orphans.length;
+}
+
+/** Samsa's names are unique, and engines spell a folder in other ways, such as `file:/data` or `s3a://lake`. */
+function nameOf(url: string): string {
+  return url.slice(url.lastIndexOf("/") + 1);
 }

@@ -22,8 +22,9 @@ import {
   isRewritable,
   liveRows,
 } from "../table/live-files.ts";
-import { replacedColumnProperties } from "../table/replaced-columns.ts";
+import { outdatedFileProblem, replacedColumnProperties } from "../table/replaced-columns.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
+import { isReplaceable } from "../table/supported-features.ts";
 import { currentSchema, currentSnapshot, nextSchemaId, type TypeMappingVersion } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 
@@ -40,11 +41,7 @@ export function widerTypes(
   const present = new Map(
     columns.flatMap((column) => {
       const { name, type } = column;
-      // A default value has the form of its column's type.
-      const hasDefault = (column["initial-default"] ?? column["write-default"] ?? null) !== null;
-      return typeof type === "string" && !hasDefault && !isRecordColumn(column) && !listed.has(name)
-        ? [[name, type] as const]
-        : [];
+      return typeof type === "string" && !isRecordColumn(column) && !listed.has(name) ? [[name, type] as const] : [];
     }),
   );
   const found = new Map<string, PrimitiveType>();
@@ -78,6 +75,9 @@ export async function widenColumns(
   nowMs: number,
 ): Promise<ReadonlySet<string>> {
   const { metadata } = version;
+  const canReplace = isReplaceable(metadata);
+  const kept = currentSchema(metadata).fields.filter((column) => types.has(column.name) && !canReplace(column));
+  if (kept.length > 0) return new Set(kept.map(({ name }) => name));
   const snapshot = currentSnapshot(metadata);
   const manifests = await currentManifests(warehouse, metadata);
   const deleted = await deletedRows(warehouse, manifests);
@@ -85,6 +85,7 @@ export async function widenColumns(
   const bytes = old.reduce((sum, { data_file }) => sum + data_file.file_size_in_bytes, 0);
   const isLarge = Number(snapshot?.summary["total-records"] ?? 0) > rowsMax || bytes > bytesMax;
   if (deleted === undefined || isLarge || !old.every(isRewritable(metadata))) return new Set(types.keys());
+  if (outdatedFileProblem(metadata, old) !== undefined) return new Set(types.keys());
   if ((await filesWithLossyReads(warehouse, metadata, old)).length > 0) return new Set(types.keys());
   let lastId = metadata["last-column-id"];
   const columns = currentSchema(metadata).fields.map((column): Column => {
@@ -113,7 +114,7 @@ export async function widenColumns(
   }
   if (unfit.size > 0) return unfit;
   const stored = await storeDataFile({ warehouse, random }, metadata.location, file.finish(), nowMs);
-  const schema = { type: "struct", "schema-id": nextSchemaId(metadata), fields: columns } as const;
+  const schema = { ...currentSchema(metadata), "schema-id": nextSchemaId(metadata), fields: columns };
   const change = await snapshotChange({ warehouse, random }, metadata, {
     operation: "replace",
     entries: [

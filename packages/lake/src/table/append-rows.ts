@@ -3,14 +3,17 @@
  * the metadata.
  */
 import type { Random } from "@samsa/env";
-import { isSupported } from "../columns/column.ts";
+import { printJson } from "@samsa/values";
+import { type Column, isSupported } from "../columns/column.ts";
 import type { TableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
-import { type FinishedFile, ParquetFile } from "../files/parquet-file.ts";
+import { ParquetFile } from "../files/parquet-file.ts";
 import { addedManifestEntry, storeDataFile } from "./data-files.ts";
+import { schemaForFiles } from "./required-values.ts";
+import { rollbackProperties } from "./rollbacks.ts";
 import { type DeletedRows, storeDeletes } from "./row-deletes.ts";
 import { snapshotChange } from "./snapshot-changes.ts";
-import { currentSchema, nextSchemaId, offsetProperties, unfitProperty } from "./table-metadata.ts";
+import { currentSchema, nextSchemaId, offsetProperties, type TableSchema, unfitProperty } from "./table-metadata.ts";
 import type { TableVersion, TableVersions } from "./table-versions.ts";
 import type { MetadataUpdate } from "./updates.ts";
 import type { Warehouse } from "./warehouse.ts";
@@ -46,20 +49,27 @@ export async function appendRows(
   nowMs: number,
 ): Promise<TableVersion> {
   const { metadata } = version;
-  const grown = schemaUpdates(version, rows);
-  const schema =
-    grown.length === 0
-      ? currentSchema(metadata)
-      : ({ type: "struct", "schema-id": nextSchemaId(metadata), fields: rows.columns } as const);
-  const updates: MetadataUpdate[] = [...grown];
+  const current = currentSchema(metadata);
+  const { files, unfitCount } = dataFiles(rows, { hasNewSchema: !hasFields(current, rows.columns) });
+  const valid = schemaForFiles(metadata, { ...current, fields: rows.columns }, files);
+  const isSame = hasFields(current, valid.schema.fields);
+  const schema = isSame ? current : { ...valid.schema, "schema-id": nextSchemaId(metadata) };
+  const updates: MetadataUpdate[] = [];
+  if (!isSame)
+    updates.push(
+      { action: "add-schema", schema: { ...schema, "schema-id": -1 }, "last-column-id": rows.lastColumnId },
+      { action: "set-current-schema", "schema-id": -1 },
+    );
   const entries: ManifestEntry[] = [];
-  const { files, unfitCount } = dataFiles(rows, { hasNewSchema: grown.length > 0 });
   for (const file of files)
-    entries.push(addedManifestEntry(await storeDataFile({ warehouse, random }, metadata.location, file, nowMs)));
+    entries.push(
+      addedManifestEntry(await storeDataFile({ warehouse, random }, metadata.location, file.finish(), nowMs)),
+    );
   const { deleted = new Map() } = rows;
   const deletes =
     deleted.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata.location, deleted, nowMs)];
-  if (entries.length + deletes.length > 0) {
+  const hasSnapshot = entries.length + deletes.length > 0;
+  if (hasSnapshot) {
     const operation = deletes.length > 0 ? "overwrite" : "append";
     const snapshot = { operation, entries, deletes, schema, nowMs } as const;
     updates.push(...(await snapshotChange({ warehouse, random }, metadata, snapshot)).updates);
@@ -67,6 +77,8 @@ export async function appendRows(
   const unfitBefore = Number(metadata.properties[unfitProperty] ?? 0);
   const properties = {
     ...rows.properties,
+    ...valid.properties,
+    ...(hasSnapshot && rollbackProperties(metadata)),
     ...offsetProperties(rows.offsets),
     [unfitProperty]: String(unfitBefore + unfitCount - (rows.unfitDeleted ?? 0)),
   };
@@ -78,7 +90,7 @@ export async function appendRows(
 function dataFiles(
   { columns, rows, scanned }: RowsToAppend,
   { hasNewSchema }: { readonly hasNewSchema: boolean },
-): { readonly files: readonly FinishedFile[]; readonly unfitCount: number } {
+): { readonly files: readonly ParquetFile[]; readonly unfitCount: number } {
   const file = scanned === undefined || hasNewSchema ? new ParquetFile(columns.filter(isSupported)) : scanned;
   let unfitCount = 0;
   for (const { cells, isUnfit } of rows) {
@@ -86,16 +98,11 @@ function dataFiles(
     file.endRow();
     if (isUnfit) unfitCount++;
   }
-  const files = [...new Set([scanned ?? file, file])].filter((each) => each.rows > 0).map((each) => each.finish());
+  const files = [...new Set([scanned ?? file, file])].filter((each) => each.rows > 0);
   return { files, unfitCount };
 }
 
-function schemaUpdates({ metadata }: TableVersion, { columns, lastColumnId }: RowsToAppend): MetadataUpdate[] {
-  // A promoted type needs no new id.
-  if (JSON.stringify(columns) === JSON.stringify(currentSchema(metadata).fields)) return [];
-  const schema = { type: "struct", "schema-id": -1, fields: columns } as const;
-  return [
-    { action: "add-schema", schema, "last-column-id": lastColumnId },
-    { action: "set-current-schema", "schema-id": -1 },
-  ];
+/** A promoted type has no new id, so the ids alone do not tell. */
+function hasFields({ fields }: TableSchema, columns: readonly Column[]): boolean {
+  return fields === columns || printJson(fields) === printJson(columns);
 }

@@ -1,5 +1,5 @@
 /** The files of a snapshot. */
-import { type Cell, type Column, childrenOf, isSupported } from "../columns/column.ts";
+import { type Cell, type Column, isSupported, withNested } from "../columns/column.ts";
 import { canReadLosslessly } from "../files/foreign-files.ts";
 import {
   entryStatus,
@@ -94,14 +94,14 @@ export function isDeleteManifest({ manifest }: ListedManifest): boolean {
 export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) => boolean {
   const { fields } = currentSchema(metadata);
   const unsupported = new Set(idsOf(fields.filter((column) => !isSupported(column))));
-  const withDefaults = withNested(fields.filter(isSupported))
-    .filter((column) => (column["initial-default"] ?? null) !== null)
+  const neverNull = withNested(fields.filter(isSupported))
+    .filter((column) => column.required || (column["initial-default"] ?? null) !== null)
     .map((column) => idsOf([column]));
   // Imported files have no field ids, and can have other units of time.
   const readsForeignFiles = unsupported.size === 0 && metadata.properties[nameMappingProperty] === undefined;
   return ({ data_file: { file_path: path, file_format: format, column_sizes: sizes } }) => {
-    // The rows of a file without such a column have its default value, and would get NULL.
-    if (!withDefaults.every((ids) => sizes?.some(({ key }) => ids.includes(key)))) return false;
+    // The rows of a file without such a column have its default value or are invalid, and would get NULL.
+    if (!neverNull.every((ids) => sizes?.some(({ key }) => ids.includes(key)))) return false;
     if (fileCreationMs(path) === undefined) return readsForeignFiles && format.toUpperCase() === "PARQUET";
     // A nested column can have become unsupported after Samsa wrote it. Files without sizes have no nested columns.
     return !sizes?.some(({ key }) => unsupported.has(key));
@@ -121,10 +121,6 @@ export async function filesWithLossyReads(
     if (!canReadLosslessly(readFooter(await warehouse.read(path)), currentSchema(metadata).fields)) inexact.push(entry);
   }
   return inexact;
-}
-
-function withNested(columns: readonly Column[]): readonly Column[] {
-  return columns.flatMap((column) => [column, ...withNested(childrenOf(column.type))]);
 }
 
 function idsOf(columns: readonly Column[]): readonly number[] {

@@ -3,10 +3,11 @@
  * earlier schema, so the column would be null in all of their rows. A property records each replacement.
  */
 import type { Column } from "../columns/column.ts";
+import type { ManifestEntry } from "../files/manifest.ts";
 import {
+  ancestorUpTo,
   currentSchema,
-  currentSnapshot,
-  type Snapshot,
+  otherBranchesOf,
   type TableMetadata,
   type TableSchema,
 } from "./table-metadata.ts";
@@ -56,21 +57,40 @@ export function rolledBackColumns(metadata: TableMetadata): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** The newest snapshot of the current lineage with at most this sequence number; undefined if it has expired. */
-function ancestorUpTo(metadata: TableMetadata, sequenceNumber: number): Snapshot | undefined {
-  const byId = new Map(metadata.snapshots.map((each) => [String(each["snapshot-id"]), each]));
-  let snapshot = currentSnapshot(metadata);
-  while (snapshot !== undefined && snapshot["sequence-number"] > sequenceNumber) {
-    // This ends the loop if an engine has committed a cycle.
-    byId.delete(String(snapshot["snapshot-id"]));
-    snapshot = byId.get(String(snapshot["parent-snapshot-id"]));
-  }
-  return snapshot;
-}
-
 /** Returns undefined if no column is rolled back. */
 export function rollbackProblem(metadata: TableMetadata): string | undefined {
   const [name] = rolledBackColumns(metadata);
   if (name === undefined) return undefined;
   return `The column ${name} is NULL in earlier rows: the table was rolled back to a snapshot from before the column got a wider type. Set a later snapshot as the current one, drop the column, or run samsa tables rebuild.`;
+}
+
+/** Describes each other branch that has a column's values under an earlier id. Branches are read with the current schema. */
+export function branchProblems(metadata: TableMetadata): readonly string[] {
+  return otherBranchesOf(metadata).flatMap(([branch, { "snapshot-id": id }]) =>
+    rolledBackColumns({ ...metadata, "current-snapshot-id": id }).map(
+      (name) =>
+        `The column ${name} is NULL in the branch ${branch}, which begins before the column got a wider type. Use a tag or a later snapshot.`,
+    ),
+  );
+}
+
+export function hasReplacedColumns(metadata: TableMetadata): boolean {
+  return currentSchema(metadata).fields.some((column) => replacementOf(metadata, column).length > 0);
+}
+
+/**
+ * Describes a file that has a column's values under an earlier id; undefined if there is none. An engine adds such a file
+ * if it has loaded the schema before the replacement, or if it cherry-picks an earlier snapshot.
+ */
+export function outdatedFileProblem(metadata: TableMetadata, entries: readonly ManifestEntry[]): string | undefined {
+  for (const column of currentSchema(metadata).fields) {
+    const [, ...earlierIds] = replacementOf(metadata, column);
+    if (earlierIds.length === 0) continue;
+    for (const { data_file: file } of entries) {
+      const ids = [file.column_sizes, file.value_counts, file.null_value_counts].flatMap((counts) => counts ?? []);
+      if (ids.some(({ key }) => earlierIds.includes(key)) && !ids.some(({ key }) => key === column.id))
+        return `The column ${column.name} is NULL in the rows of ${file.file_path}: the file has the schema from before the column got a wider type. Load the table again, and write these rows with its current schema.`;
+    }
+  }
+  return undefined;
 }

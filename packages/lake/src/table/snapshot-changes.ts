@@ -11,8 +11,8 @@ import {
   writeManifest,
   writeManifestList,
 } from "../files/manifest.ts";
-import { LakeError } from "../lake-error.ts";
 import { fileId } from "./file-names.ts";
+import { checkFeatures } from "./supported-features.ts";
 import { currentSnapshot, type Snapshot, type TableMetadata, type TableSchema } from "./table-metadata.ts";
 import type { CommitRequirement, MetadataUpdate } from "./updates.ts";
 import type { Warehouse } from "./warehouse.ts";
@@ -34,18 +34,13 @@ export interface SnapshotChange {
   readonly updates: readonly MetadataUpdate[];
 }
 
-/** Rejects with `ObjectStoreError`, or with `LakeError` if another catalog has upgraded the table. */
+/** Rejects with `ObjectStoreError`, or with `LakeError` if the table has a feature that Samsa does not support. */
 export async function snapshotChange(
   { warehouse, random }: { readonly warehouse: Warehouse; readonly random: Random },
   metadata: TableMetadata,
   { operation, entries, deletes = [], schema, replaced = new Set(), nowMs }: NewSnapshot,
 ): Promise<SnapshotChange> {
-  // Version 3 needs row ids, and its readers ignore position deletes for a file that has a deletion vector.
-  if (metadata["format-version"] > 2)
-    throw new LakeError(
-      "refused",
-      `The table at ${metadata.location} has format version ${metadata["format-version"]}, and Samsa writes only version 2. samsa topics alter with --table-name starts another table.`,
-    );
+  checkFeatures(metadata);
   const id = random.bytes(8).readBigInt64BE() & (2n ** 63n - 1n);
   const parent = currentSnapshot(metadata);
   const parentId = parent?.["snapshot-id"];
@@ -79,7 +74,7 @@ export async function snapshotChange(
     ],
     updates: [
       { action: "add-snapshot", snapshot },
-      { action: "set-snapshot-ref", "ref-name": "main", type: "branch", "snapshot-id": id },
+      { ...metadata.refs.main, action: "set-snapshot-ref", "ref-name": "main", type: "branch", "snapshot-id": id },
     ],
   };
 }
@@ -148,6 +143,8 @@ function summaryOf(
     };
   };
   const [data, allDeletes] = [totals(manifestContent.data), totals(manifestContent.deletes)];
+  // Files are only replaced in tables without equality deletes. Some engines ignore these if the summary has none.
+  const equalityDeletes = operation === "replace" ? 0 : Number(before["total-equality-deletes"] ?? 0);
   return {
     operation,
     "added-data-files": String(added.files),
@@ -171,7 +168,7 @@ function summaryOf(
     "total-records": String(data.rows),
     "total-files-size": String(Math.max(0, Number(before["total-files-size"] ?? 0) + added.size - deleted.size)),
     "total-delete-files": String(allDeletes.files),
-    "total-position-deletes": String(allDeletes.rows),
-    "total-equality-deletes": "0",
+    "total-position-deletes": String(Math.max(0, allDeletes.rows - equalityDeletes)),
+    "total-equality-deletes": String(equalityDeletes),
   };
 }

@@ -2,10 +2,12 @@
 import type { Column } from "../columns/column.ts";
 import type { Long } from "../files/manifest.ts";
 
+/** Other members are kept. */
 export interface TableSchema {
   readonly type: "struct";
   readonly "schema-id": number;
   readonly fields: readonly Column[];
+  readonly "identifier-field-ids"?: readonly number[];
 }
 
 export interface Snapshot {
@@ -21,6 +23,13 @@ export interface Snapshot {
 export interface SnapshotReference {
   readonly type: string;
   readonly "snapshot-id": Long;
+  readonly "min-snapshots-to-keep"?: number;
+  readonly "max-snapshot-age-ms"?: number;
+}
+
+/** A partition spec or a sort order. */
+interface Transforms {
+  readonly fields: readonly { readonly "source-id": number }[];
 }
 
 /** Other members, which other engines may add, are kept. */
@@ -33,6 +42,8 @@ export interface TableMetadata {
   readonly "last-column-id": number;
   readonly "current-schema-id": number;
   readonly schemas: readonly TableSchema[];
+  readonly "partition-specs"?: readonly (Transforms & { readonly "spec-id": number })[];
+  readonly "sort-orders"?: readonly (Transforms & { readonly "order-id": number })[];
   readonly properties: Readonly<Record<string, string>>;
   readonly "current-snapshot-id": Long;
   readonly refs: Readonly<Record<string, SnapshotReference>>;
@@ -57,6 +68,9 @@ const latestProperty = "samsa.latest";
 const mappingProperty = "samsa.columns";
 /** The number of rows with something in `kafka_unfit`. */
 export const unfitProperty = "samsa.unfit.rows";
+
+/** When a table of another catalog was created. Older files in its location belong to another table. */
+export const createdProperty = "samsa.created.ms";
 
 /** Engines set it when they import a file, which has no field ids. */
 export const nameMappingProperty = "schema.name-mapping.default";
@@ -131,6 +145,28 @@ export function isSameId(one: Long | undefined, other: Long | undefined): boolea
 /** Undefined for a table without rows. */
 export function currentSnapshot(metadata: TableMetadata): Snapshot | undefined {
   return metadata.snapshots.find((each) => isSameId(each["snapshot-id"], metadata["current-snapshot-id"]));
+}
+
+/** Returns the snapshot with this id and its ancestors, until one has expired. */
+export function lineageOf({ snapshots }: TableMetadata, id: Long): readonly Snapshot[] {
+  const lineage: Snapshot[] = [];
+  const byId = new Map(snapshots.map((each) => [String(each["snapshot-id"]), each]));
+  for (let next = byId.get(String(id)); next !== undefined; next = byId.get(String(next["parent-snapshot-id"]))) {
+    // This ends the loop if an engine has committed a cycle.
+    byId.delete(String(next["snapshot-id"]));
+    lineage.push(next);
+  }
+  return lineage;
+}
+
+/** The newest snapshot of the current lineage with at most this sequence number; undefined if it has expired. */
+export function ancestorUpTo(metadata: TableMetadata, sequenceNumber: number): Snapshot | undefined {
+  return lineageOf(metadata, metadata["current-snapshot-id"]).find((each) => each["sequence-number"] <= sequenceNumber);
+}
+
+/** The branches besides `main`, with their names. */
+export function otherBranchesOf({ refs }: TableMetadata): readonly (readonly [string, SnapshotReference])[] {
+  return Object.entries(refs).filter(([name, { type }]) => name !== "main" && type === "branch");
 }
 
 /** Undefined for a table that somebody else has created. */

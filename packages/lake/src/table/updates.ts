@@ -117,7 +117,7 @@ function changeOf(metadata: TableMetadata, update: MetadataUpdate, nowMs: number
     }
     case "remove-snapshot-ref": {
       const { [update["ref-name"]]: _, ...refs } = metadata.refs;
-      return { refs };
+      return { refs, ...(update["ref-name"] === "main" && { "current-snapshot-id": -1 }) };
     }
     case "remove-snapshots": {
       const gone = new Set(update["snapshot-ids"].map(String));

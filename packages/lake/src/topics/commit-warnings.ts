@@ -4,7 +4,10 @@ import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { declaredTypes } from "../columns/schema-evolution.ts";
 import { missingOrderColumn } from "../latest/required-columns.ts";
 import { isTruncated, lastTruncateRecords } from "../latest/truncations.ts";
-import { rollbackProblem } from "../table/replaced-columns.ts";
+import { branchProblems, rollbackProblem } from "../table/replaced-columns.ts";
+import { requiredValuesWarning } from "../table/required-values.ts";
+import { rollbackWarning } from "../table/rollbacks.ts";
+import { featureWarnings } from "../table/supported-features.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 
 /** A JSON list of the columns with times whose source has nanoseconds. */
@@ -12,6 +15,7 @@ const cutProperty = "samsa.cut.columns";
 const unappliedProperty = "samsa.unapplied.changes";
 /** The time of the last truncate record in a topic with several partitions. */
 const truncationProperty = "samsa.truncation.ms";
+const ignoredTruncationProperty = "samsa.truncation.ignored";
 /** A JSON list of the first form of the keys since the last truncate record, and of the first other one. */
 const keyFormsProperty = "samsa.key.forms";
 const keyFormLengthMax = 2000;
@@ -32,6 +36,7 @@ export function warningProperties(
     ...(keyForms !== (properties[keyFormsProperty] ?? "[]") && { [keyFormsProperty]: keyForms }),
     ...(cut.size > 0 && { [cutProperty]: JSON.stringify([...cut]) }),
     ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
+    ...(records.some(({ isIgnoredTruncation }) => isIgnoredTruncation) && { [ignoredTruncationProperty]: "true" }),
     ...(truncation && { [truncationProperty]: String(truncation.timestampMs) }),
   };
 }
@@ -65,6 +70,12 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
   const [firstKey, laterKey] = JSON.parse(properties[keyFormsProperty] ?? "[]") as readonly string[];
   return [
     rollbackProblem(metadata),
+    rollbackWarning(metadata),
+    ...branchProblems(metadata),
+    requiredValuesWarning(metadata),
+    ...featureWarnings(metadata),
+    properties[ignoredTruncationProperty] &&
+      "The source table was truncated. A table of an earlier release keeps the earlier rows: delete them in an engine, or replace the table with --replace-table.",
     missing &&
       `The column ${missing} was dropped. If a key has records in several partitions, an older one can replace a newer one. A truncate record stops the table.`,
     laterKey &&

@@ -14,6 +14,7 @@ import { withUnchangedValues } from "../latest/unchanged-values.ts";
 import { widenColumns, widerTypes } from "../maintenance/widen-columns.ts";
 import { appendRows } from "../table/append-rows.ts";
 import { rollbackProblem } from "../table/replaced-columns.ts";
+import { featureProblem } from "../table/supported-features.ts";
 import {
   currentSchema,
   keepsOnlyLatestRows,
@@ -82,7 +83,7 @@ export class RecordAppender {
   async append(version: TableVersion, progress: TableProgress): Promise<TableVersion | undefined> {
     const { name, versions, reader, values, random, clock, logger, listedColumns } = this.#options;
     const { metadata } = version;
-    const problem = rollbackProblem(metadata);
+    const problem = featureProblem(metadata) ?? rollbackProblem(metadata);
     if (problem !== undefined) throw new LakeError("refused", problem);
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
     const { records: all, offsets, scanned } = await this.#read(metadata, progress, listed);

@@ -113,7 +113,9 @@ export class RecordDecoder {
       const value = reference && values.decode(reference);
       if (mapping === 2) return this.#withTypes(record, this.#read(record, value));
       const decoded = value === undefined ? jsonValue(record.value, 1) : legacyMappingValue(value);
-      return isLatest ? { ...decoded, isPlaceholder: isDefaultPlaceholder } : decoded;
+      if (!isLatest) return decoded;
+      const read = value === undefined ? this.#payloadOf(decoded) : this.#read(record, value);
+      return { ...decoded, isPlaceholder: isDefaultPlaceholder, ...legacyChangeOf(record, read) };
     } catch (error) {
       // The schema does not exist, or the value does not match it.
       const reason = messageOf(error);
@@ -144,8 +146,8 @@ export class RecordDecoder {
     const header = this.#headerOf(record);
     const operation = value.fields && operationOf(value.fields, record);
     const isRow = isLatest && operation !== undefined;
-    const isMarked = record.key === null && record.value === null && headerOf(record, truncateHeader) !== undefined;
-    if (isLatest && (operation === "t" || isMarked)) return { fields: undefined, text, hasSchema, isTruncation: true };
+    if (isLatest && (operation === "t" || isMarkedTruncation(record)))
+      return { fields: undefined, text, hasSchema, isTruncation: true };
     if (isRow && record.key === null && (operation === "u" || operation === "d"))
       return { fields: undefined, text, hasSchema, isUnapplied: true };
     const keyForm = isRow || (isLatest && header !== undefined) ? keyFormOf(record, header, hasSchema) : undefined;
@@ -204,6 +206,22 @@ function keyFormOf(record: RawRecord, header: RecordTypes | undefined, hasSchema
   if (record.value === null || (record.key === null && header?.key !== undefined)) return undefined;
   const reference = header?.key ? keyReferenceOf(record, header) : hasSchema && schemaReferenceOf(record, "key");
   return reference ? `schema ${reference.key}` : describeKeyFormat(record.key, header);
+}
+
+/** What a table of an earlier release does not apply, but reports. */
+function legacyChangeOf(
+  record: RawRecord,
+  { fields, hasSchema = false }: ReadValue,
+): Pick<DecodedValue, "isIgnoredTruncation" | "keyForm"> {
+  const operation = fields && operationOf(fields, record);
+  if (operation === "t" || isMarkedTruncation(record)) return { isIgnoredTruncation: true };
+  // The key of a result of SQL can be null.
+  const isRow = operation !== undefined || (record.key !== null && headerOf(record, typesHeaderName) !== undefined);
+  return isRow ? { keyForm: keyFormOf(record, undefined, hasSchema) } : {};
+}
+
+function isMarkedTruncation(record: RawRecord): boolean {
+  return record.key === null && record.value === null && headerOf(record, truncateHeader) !== undefined;
 }
 
 /** Returns undefined if the fields are not those of Debezium's envelope. */

@@ -1,0 +1,261 @@
+/** Samsa keeps, refuses or reports each feature that another engine gives a table. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Column } from "../columns/column.ts";
+import { readManifestList, writeManifestList } from "../files/manifest.ts";
+import { expiredSnapshots } from "../maintenance/expire-snapshots.ts";
+import { removeOrphans } from "../maintenance/remove-orphans.ts";
+import { addedManifestEntry } from "../table/data-files.ts";
+import { currentManifests } from "../table/live-files.ts";
+import { storeDeletes } from "../table/row-deletes.ts";
+import { snapshotChange } from "../table/snapshot-changes.ts";
+import { MetadataFileVersions } from "../table/stored-versions.ts";
+import { featureProblem } from "../table/supported-features.ts";
+import { createdProperty, currentSchema, currentSnapshot, type TableSchema } from "../table/table-metadata.ts";
+import type { MetadataUpdate } from "../table/updates.ts";
+import { MemoryTable, type MemoryTableOptions, memoryTopic } from "../testing/memory-table.ts";
+import {
+  commit,
+  commitFiles,
+  commitInCatalog,
+  dropColumn,
+  engineWorld,
+  rollback,
+  schemaChange,
+} from "../testing/other-engine.ts";
+import { tableWarningsOf } from "./commit-warnings.ts";
+
+const { random } = engineWorld;
+/** The id of the first column for a field. */
+const idOfN = 7;
+
+async function tableWithRow(options?: MemoryTableOptions): Promise<MemoryTable> {
+  const table = new MemoryTable(options);
+  await table.send('{"n":1}');
+  return table;
+}
+
+const warnings = async (table: MemoryTable) => tableWarningsOf(await table.metadata()).join("\n");
+const schemaOf = async (table: MemoryTable) => currentSchema(await table.metadata());
+const snapshotOf = async (table: MemoryTable) => currentSnapshot(await table.metadata()) ?? assert.fail();
+const changeN = (table: MemoryTable, change: object, members?: Partial<TableSchema>) =>
+  schemaChange(table, (column): Column => (column.name === "n" ? { ...column, ...change } : column), members);
+const entriesOf = async (table: MemoryTable) =>
+  (await currentManifests(table.store.warehouse, await table.metadata())).flatMap(({ entries }) => entries);
+
+async function branch(table: MemoryTable): Promise<readonly MetadataUpdate[]> {
+  return (await rollback(table)).map((update) => ({ ...update, "ref-name": "audit" }));
+}
+
+for (const value of ["{}", '{"n":null}', '{"n":"text"}', "no JSON"])
+  test(`a required column becomes optional, with a warning, in the commit of the record ${value}`, async () => {
+    const table = await tableWithRow();
+    await commitInCatalog(table, await changeN(table, { required: true }, { "identifier-field-ids": [idOfN] }));
+    await table.send('{"n":2}');
+    assert.equal((await schemaOf(table)).fields[0]?.required, true);
+    await table.send(value);
+    const schema = await schemaOf(table);
+    assert.deepEqual([schema.fields[0]?.required, schema["identifier-field-ids"]], [false, []]);
+    assert.equal((await snapshotOf(table))["schema-id"], schema["schema-id"]);
+    assert.match(await warnings(table), /no longer required.*: n\./);
+    assert.equal((await table.rows()).length, 3);
+  });
+
+test("new and widened columns keep the other members of the schema, and an identifier field keeps its id", async () => {
+  const table = await tableWithRow();
+  const members = { "identifier-field-ids": [idOfN], owner: "mia" };
+  await commitInCatalog(table, await changeN(table, { required: true }, members));
+  await table.send('{"n":2,"m":1}');
+  await table.send('{"n":3,"m":0.5}');
+  assert.partialDeepStrictEqual(await schemaOf(table), members);
+  assert.match(await warnings(table), /identifier fields.*: n\./);
+  await table.send('{"n":0.5}');
+  assert.deepEqual(await table.columns(), { n: "long", m: "double" });
+});
+
+for (const [feature, change, warning] of [
+  ["a write default", { "write-default": 5 }, /default values.*: n\./],
+  ["an unknown attribute", { collation: "de" }, /does not know.*: n\./],
+  ["an unsupported type", { id: 99, type: "fixed[4]" }, /cannot write the types.*: n\./],
+] as const)
+  test(`a column with ${feature} is reported, and commits keep it`, async () => {
+    const table = await tableWithRow();
+    assert.equal(await warnings(table), "");
+    await commitInCatalog(table, await changeN(table, change));
+    await table.send('{"n":0.5,"m":1}');
+    assert.partialDeepStrictEqual((await schemaOf(table)).fields[0], change);
+    assert.match(await warnings(table), warning);
+  });
+
+test("a type change that is no promotion is refused, and stops commits and merges in another catalog", async () => {
+  const table = new MemoryTable({ listedColumns: "n decimal(10,2)" });
+  for (let n = 0; n < 4; n++) await table.send('{"n":12.30}');
+  await commitInCatalog(table, await changeN(table, { type: "decimal(10,2)" }));
+  const updates = await changeN(table, { type: "decimal(12, 4)" });
+  await assert.rejects(commitInCatalog(table, updates), /column n cannot change/);
+  await commit(table, updates);
+  await assert.rejects(table.merge(), /column n cannot change/);
+  await assert.rejects(table.send('{"n":1}'), /column n cannot change/);
+  await commitInCatalog(table, await changeN(table, { type: "decimal(12, 2)" }));
+  await table.send();
+  assert.equal(await table.merge(), 5);
+});
+
+test("other format versions, encryption and a partitioned spec 0 are problems; other specs and sort orders warnings", async () => {
+  const metadata = await (await tableWithRow()).metadata();
+  const fields = [{ "source-id": idOfN }];
+  assert.match(featureProblem({ ...metadata, "format-version": 1 }) ?? "", /version 1/);
+  assert.match(featureProblem({ ...metadata, properties: { "encryption.key-id": "k" } }) ?? "", /encrypt/);
+  assert.match(featureProblem({ ...metadata, "partition-specs": [{ "spec-id": 0, fields }] }) ?? "", /spec 0/);
+  const specs = [...(metadata["partition-specs"] ?? []), { "spec-id": 1, fields }];
+  const changed = {
+    ...metadata,
+    "partition-specs": specs,
+    "default-spec-id": 1,
+    "sort-orders": [{ "order-id": 0, fields }],
+  };
+  assert.equal(featureProblem(changed), undefined);
+  assert.match(tableWarningsOf(changed).join(), /not partitioned.*not sorted/);
+});
+
+test("a table without kafka_unfit reports that values are lost", async () => {
+  const table = await tableWithRow();
+  await commitInCatalog(table, await dropColumn(table, "kafka_unfit"));
+  assert.match(await warnings(table), /kafka_unfit was dropped/);
+});
+
+test("no column is replaced while the table has a branch", async () => {
+  const table = await tableWithRow();
+  await commitInCatalog(table, await branch(table));
+  await table.send('{"n":0.5}');
+  assert.deepEqual(await table.rows(), [{ n: 1 }, { kafka_unfit: '{"n":0.5}' }]);
+});
+
+test("a branch from before a column's replacement is refused, and reported in another catalog", async () => {
+  const table = await tableWithRow();
+  const updates = await branch(table);
+  await table.send('{"n":0.5}');
+  await assert.rejects(commitInCatalog(table, updates), /n is NULL in the branch audit/);
+  await commit(table, updates);
+  assert.match(await warnings(table), /n is NULL in the branch audit/);
+});
+
+test("a file with the schema from before a column's replacement is refused, and is not merged in another catalog", async () => {
+  const table = await tableWithRow();
+  const entries = (await entriesOf(table)).map(({ data_file }) => addedManifestEntry(data_file));
+  await table.send('{"n":0.5}');
+  const snapshot = { operation: "append", entries, schema: await schemaOf(table), nowMs: 1 } as const;
+  const { updates } = await snapshotChange(
+    { warehouse: table.store.warehouse, random },
+    await table.metadata(),
+    snapshot,
+  );
+  await assert.rejects(commitInCatalog(table, updates), /column n is NULL in the rows of/);
+  await commit(table, updates);
+  await assert.rejects(table.merge(), /column n is NULL in the rows of/);
+});
+
+test("a rollback over records is reported, also after later commits; one over a merge is not", async () => {
+  const table = await tableWithRow();
+  const first = await rollback(table);
+  for (const n of [2, 3, 4]) await table.send(`{"n":${n}}`);
+  const unmerged = await rollback(table);
+  await table.merge();
+  await commitInCatalog(table, unmerged);
+  assert.equal(await warnings(table), "");
+  await commitInCatalog(table, first);
+  assert.match(await warnings(table), /rolled the table back/);
+  await table.send('{"n":5}');
+  assert.match(await warnings(table), /rolled the table back/);
+  await assert.rejects(commitInCatalog(table, [{ action: "remove-snapshot-ref", "ref-name": "main" }]), /no current/);
+});
+
+test("commits keep the fields of other engines in manifests, manifest lists, summaries and the main branch", async () => {
+  const table = await tableWithRow();
+  const { warehouse } = table.store;
+  const own = (await entriesOf(table))[0]?.data_file ?? assert.fail();
+  const more = { nan_value_counts: [{ key: idOfN, value: 2 }], split_offsets: [4], sort_order_id: 1 };
+  await commitFiles(table, {
+    entries: [addedManifestEntry({ ...own, ...more, file_path: "other.orc", file_format: "ORC" })],
+  });
+  for (const n of [2, 3, 4]) await table.send(`{"n":${n}}`);
+  assert.equal(await table.merge(), 4);
+  const moved = (await entriesOf(table)).find(({ data_file }) => data_file.file_format === "ORC");
+  assert.partialDeepStrictEqual(structuredClone(moved?.data_file), more);
+
+  const parent = await snapshotOf(table);
+  const partitions = [{ contains_null: true }];
+  const listed = (await readManifestList(await warehouse.read(parent["manifest-list"]))).map((each) => ({
+    ...each,
+    partitions,
+  }));
+  await warehouse.write(
+    parent["manifest-list"],
+    await writeManifestList(listed, { id: 1, parentId: 0, sequenceNumber: 1 }),
+  );
+  const snapshot = { ...parent, "snapshot-id": 7, "sequence-number": 99, summary: { "total-equality-deletes": "3" } };
+  await commit(table, [
+    { action: "add-snapshot", snapshot },
+    { action: "set-snapshot-ref", "ref-name": "main", type: "branch", "snapshot-id": 7, "min-snapshots-to-keep": 500 },
+  ]);
+  await table.send('{"n":5}');
+  const { "manifest-list": list, summary } = await snapshotOf(table);
+  assert.partialDeepStrictEqual(structuredClone((await readManifestList(await warehouse.read(list))).at(-1)), {
+    partitions,
+  });
+  assert.equal(summary["total-equality-deletes"], "3");
+  assert.equal((await table.metadata()).refs.main?.["min-snapshots-to-keep"], 500);
+});
+
+test("expiry keeps what Iceberg's settings retain and staged snapshots, and behind a gap none that added a live file", async () => {
+  const table = await tableWithRow();
+  const [metadata, first] = [await table.metadata(), await snapshotOf(table)];
+  const nowMs = first["timestamp-ms"] + 7_200_000;
+  const later = Array.from({ length: 200 }, (_, index) => ({
+    ...first,
+    "snapshot-id": index + 1,
+    "parent-snapshot-id": index || first["snapshot-id"],
+    "timestamp-ms": nowMs,
+    summary: index === 9 ? { "wap.id": "1" } : ({} as Record<string, string>),
+  }));
+  const main = { type: "branch", "snapshot-id": 200 };
+  const expired = async (change: object) => {
+    const all = { ...metadata, snapshots: [first, ...later], "current-snapshot-id": 200, refs: { main }, ...change };
+    const [update] = await expiredSnapshots(table.store.warehouse, all, nowMs);
+    return update?.action === "remove-snapshots" ? update["snapshot-ids"] : [];
+  };
+  const ids = await expired({});
+  assert.deepEqual([ids.length, ids.includes(first["snapshot-id"]), ids.includes(10)], [100, true, false]);
+  assert.deepEqual(await expired({ snapshots: [first, ...later.slice(-100)] }), [first["snapshot-id"]]);
+  assert.deepEqual(await expired({ properties: { "history.expire.max-snapshot-age-ms": "86400000" } }), []);
+  assert.deepEqual(await expired({ refs: { main: { ...main, "min-snapshots-to-keep": 500 } } }), []);
+  assert.deepEqual(await expired({ refs: { main, audit: { ...main, "snapshot-id": 100 } } }), []);
+});
+
+test("orphan removal leaves the files from before the table's creation, and those whose URL an engine spells otherwise", async () => {
+  const table = await tableWithRow();
+  const { warehouse } = table.store;
+  for (const ms of [99, 100])
+    await storeDeletes({ warehouse, random }, (await table.metadata()).location, new Map([["a", new Set([0])]]), ms);
+  const { data_file: file } = await storeDeletes(
+    { warehouse, random },
+    (await table.metadata()).location,
+    new Map([["a", new Set([0])]]),
+    101,
+  );
+  await commitFiles(table, {
+    entries: [],
+    deletes: [addedManifestEntry({ ...file, file_path: file.file_path.replace(/:\/+/, "a:/") })],
+  });
+  await commit(table, [{ action: "set-properties", updates: { [createdProperty]: "100" } }]);
+  assert.equal(await removeOrphans(warehouse, new MetadataFileVersions(warehouse, memoryTopic), 2 * 86_400_000), 1);
+});
+
+test("a latest-row table of an earlier release reports a redefined key and a truncate record", async () => {
+  const table = new MemoryTable({ isLatest: true, mapping: 1 });
+  const value = '{"op":"c","source":{},"before":null,"after":{"id":1}}';
+  await table.send({ key: '{"id":1}', value }, { key: '{"id":2}', value }, { key: '{"id":2}', value: null });
+  assert.equal(await warnings(table), "");
+  await table.send({ key: '{"id":1,"shop":1}', value }, '{"op":"t","source":{},"before":null,"after":null}');
+  assert.match(await warnings(table), /was truncated.*key has changed from \(id\) to \(id, shop\)/s);
+});
