@@ -14,9 +14,7 @@ import {
   type ConverterPlugin,
   converters,
   headerConverters,
-  jsonConverter,
   plainConverter,
-  plainConverterPlugin,
   simpleHeaderConverter,
 } from "../converters/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
@@ -27,7 +25,7 @@ import { didYouMean } from "./nearest-name.ts";
 import { newTopicSettings } from "./new-topics.ts";
 import { type ConnectorPlugin, findPlugin, type Plugins } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
-import { transformChain } from "./record-chain.ts";
+import { type TransformChain, transformChain } from "./record-chain.ts";
 import { withSamsaDefaults } from "./samsa-defaults.ts";
 import { resolveSecrets, type Secrets } from "./secrets.ts";
 
@@ -49,9 +47,11 @@ export interface ConnectorConfiguration {
   /** The connector's own settings. */
   readonly own: Settings<SettingDefinitions>;
   readonly converters: Converters;
-  /** Equal for two key converters if they write a struct alike. */
+  /** The short name of the key converter, and whether it has schemas. */
   readonly keyFormat: string;
   readonly transform: Transform;
+  /** Returns the transforms that decide the key of a record, with their settings. */
+  readonly keySteps: TransformChain["keySteps"];
   /** The settings of topics that a source creates. */
   readonly newTopicConfigs: StringMap;
   readonly errors: readonly SettingError[];
@@ -141,6 +141,7 @@ export async function readConfiguration(
     converters: made,
     keyFormat: formatOf(given.texts["key.converter"] ?? defaults["key.converter"], made.key),
     transform: chain.apply,
+    keySteps: chain.keySteps,
     newTopicConfigs: newTopics.configs,
     errors: onceEach(errors.map(({ setting, message }) => ({ setting: shown(setting), message: hide(message) }))),
     ignored: others.ignored,
@@ -150,8 +151,7 @@ export async function readConfiguration(
 }
 
 function formatOf(written: string | undefined, { structs }: Converter): string {
-  const plugin = findPlugin(converters, written ?? "plain");
-  const name = plugin === plainConverterPlugin ? jsonConverter.names[0] : plugin?.names[0];
+  const name = findPlugin(converters, written ?? "plain")?.names[0];
   return structs?.hasSchema ? `${name} with schema` : String(name);
 }
 

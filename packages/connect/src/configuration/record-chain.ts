@@ -11,12 +11,14 @@ import {
   type TransformPlugin,
   transforms,
 } from "../transforms/index.ts";
+import { type ChainStep, keyStepsOf } from "./key-steps.ts";
 import { didYouMean } from "./nearest-name.ts";
 import { findPlugin } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
 
 export interface TransformChain {
   readonly apply: Transform;
+  readonly keySteps: (record: ConnectRecord) => unknown[];
   readonly errors: readonly SettingError[];
   /** The settings that belong to the transforms, with their full names. */
   readonly definitions: SettingDefinitions;
@@ -95,7 +97,7 @@ export function transformChain(
     const predicate = read.errors.length > 0 ? undefined : made(`${prefix}type`, () => plugin.create(read.values));
     if (predicate !== undefined) conditions.set(name, predicate);
   }
-  const steps: Transform[] = [];
+  const steps: ChainStep[] = [];
   for (const name of requested.transforms) {
     const prefix = `transforms.${name}.`;
     const found = transformNamed(given.texts[`${prefix}type`] ?? "");
@@ -116,12 +118,13 @@ export function transformChain(
     }
     if (read.errors.length > 0) continue;
     const transform = made(`${prefix}type`, () => plugin.create(read.values, side, nowMs));
-    if (transform !== undefined)
-      steps.push(
-        condition === undefined ? transform : (record) => (condition(record) === negate ? record : transform(record)),
-      );
+    if (transform === undefined) continue;
+    const apply: Transform =
+      condition === undefined ? transform : (record) => (condition(record) === negate ? record : transform(record));
+    steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true });
   }
-  return { apply: chained(steps), errors, definitions };
+  const keySteps = (record: ConnectRecord): unknown[] => keyStepsOf(steps, record);
+  return { apply: chained(steps.map(({ apply }) => apply)), keySteps, errors, definitions };
 }
 
 function chained(steps: readonly Transform[]): Transform {

@@ -99,6 +99,8 @@ export interface SourceContext<Definitions extends SettingDefinitions> extends C
   offsetOf(partition: SourcePartition): SourceOffset | undefined;
   /** The committed offsets of all the connector's partitions when the task started. */
   readonly offsets?: readonly { readonly partition: SourcePartition; readonly offset: SourceOffset }[];
+  /** The topics to which transforms have routed Debezium's envelopes for this topic, also before a reset of the offsets. */
+  routesOf?(topic: string): readonly string[];
   /**
    * `committed` is called when Kafka has committed the records that were yielded with this offset. Only then may the
    * source confirm the position to the other system. A further call replaces the function.

@@ -7,8 +7,7 @@ import { bytesConverter, numberConverters, textConverter } from "./simple-conver
 
 export { type Converter, type ConverterPlugin, ConverterUnavailableError } from "./converter.ts";
 export { simpleHeaderConverter } from "./header-converter.ts";
-export { jsonConverter } from "./json-converter.ts";
-export { plainConverter, plainConverterPlugin } from "./plain-converter.ts";
+export { plainConverter } from "./plain-converter.ts";
 
 export const converters: readonly ConverterPlugin[] = [
   plainConverterPlugin,

@@ -18,6 +18,7 @@ import type { ConnectRecord } from "../transforms/index.ts";
 import { compilePattern } from "../transforms/patterns.ts";
 import { BadRecords, deadLetterWithoutPayload, type Stage } from "./bad-records.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
+import { isRowSink, type SinkKeyStorage, SinkKeys } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
 import { connectorContext, sleepOrThrow, stopTimeoutMs, type TaskContext, unlessAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
@@ -44,7 +45,7 @@ const deadLetterBytesMax = 2 ** 30;
 /** A batch for a sink ends with the record that reaches this size, after decompression. */
 export const sinkBatchBytesMax = 4 * 1024 * 1024;
 
-export async function runSink(context: TaskContext, connector: SinkConnector): Promise<void> {
+export async function runSink(context: TaskContext, connector: SinkConnector, storage: SinkKeyStorage): Promise<void> {
   const { kafka, configuration, connectorName, signal } = context;
   const { framework } = configuration;
   const sink = await openUnlessStopped(connector, context, (offsets) => commitOffsets(context, consumer, offsets));
@@ -64,6 +65,10 @@ export async function runSink(context: TaskContext, connector: SinkConnector): P
       const identified = partitions.map((each) => ({ ...each, topicId: topicIdOf(context, each.topic) }));
       for (const stored of (await sink.offsets?.(identified)) ?? []) await consumer.seek(stored);
     },
+    onDeleted: ({ topic, partition, offset, nextOffset }) =>
+      context.progress.problem(
+        `The offsets ${offset} to ${nextOffset - 1} of ${topic}-${partition} were deleted before the sink has read them, so its target lacks their records. Write them again from their source, and raise the topic's retention.`,
+      ),
     onRevoked: (partitions) => (sink.onRevoked ?? sink.left)?.call(sink, partitions),
   });
   // After this time the consumer leaves its group, even if the sink does not end.
@@ -77,7 +82,7 @@ export async function runSink(context: TaskContext, connector: SinkConnector): P
     signal.throwIfAborted();
     context.progress.started();
     const following = subscription.follow(consumer);
-    await Promise.race([new SinkTask(context, sink).run(consumer), following, closed.promise]);
+    await Promise.race([new SinkTask(context, sink, storage).run(consumer), following, closed.promise]);
   } finally {
     signal.removeEventListener("abort", stop);
     const { memberId = "" } = consumer.group ?? {};
@@ -191,15 +196,18 @@ class SinkTask {
   readonly #bad: BadRecords;
   readonly #topics: KnownTopics;
   readonly #types = new DeclaredTypesReader();
+  readonly #keys: SinkKeys | undefined;
   /** The topics whose loss in a converter is reported. */
   readonly #lossy = new Set<string>();
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
-  constructor(context: TaskContext, sink: OpenSink) {
+  constructor(context: TaskContext, sink: OpenSink, storage: SinkKeyStorage) {
     this.#context = context;
     this.#sink = sink;
     this.#bad = new BadRecords(context);
-    const { framework } = context.configuration;
+    const { configuration, progress } = context;
+    this.#keys = isRowSink(configuration) ? new SinkKeys(configuration, storage, progress.problem) : undefined;
+    const { framework } = configuration;
     const replicationFactor = framework["errors.deadletterqueue.topic.replication.factor"];
     this.#topics = new KnownTopics(context.kafka, () => ({ partitions: 1, replicationFactor, configs: {} }));
   }
@@ -233,6 +241,7 @@ class SinkTask {
     try {
       await this.#sink.write(batch.map(({ record }) => record));
       this.#context.counts.records += batch.length;
+      this.#keys?.written();
     } catch (error) {
       if (!RecordRefused.is(error)) throw error;
       const named = batch.length === 1 ? batch[0] : batch.find(({ record }) => record === error.record);
@@ -272,7 +281,8 @@ class SinkTask {
       if (changed === undefined) return undefined;
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;
-      return { ...changed, originalTopic: topic, topicId, partition, offset, timestampMs };
+      const record = this.#keys?.add(given, changed, consumed.key) ?? changed;
+      return { ...record, originalTopic: topic, topicId, partition, offset, timestampMs };
     } catch (error) {
       await this.#refuse(consumed, stage, error);
       return undefined;

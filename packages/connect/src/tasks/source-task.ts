@@ -8,12 +8,12 @@ import type { Kafka, Producer } from "@samsa/client";
 import { printJson } from "@samsa/values";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
-import { hasRecords } from "../connector/topic-records.ts";
 import type { Offsets } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecords, deadLetterWithoutPayload, type Stage } from "./bad-records.ts";
-import { changedKeyFormat, KeyFormats, keyFormatsOwner } from "./key-formats.ts";
 import { findRejectedRecords, isRecordRejectedError, isTooLarge } from "./refused-records.ts";
+import { keyFormatsOwner } from "./row-keys/key-formats.ts";
+import { type FormatToStore, SourceKeys } from "./row-keys/source-keys.ts";
 import { type RoutedRecord, recordBytes, sendRecords } from "./send-records.ts";
 import { ReportedLag } from "./source-lag.ts";
 import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
@@ -24,7 +24,6 @@ import {
   droppedTruncateMessage,
   isOldRowDropped,
   isTruncateDropped,
-  Routes,
 } from "./truncate-records.ts";
 import { TypesHeaders } from "./types-header.ts";
 
@@ -44,6 +43,7 @@ export interface SourceTaskOptions {
    * the fence: the leader fences the replaced task either before or after that, so one of both notices.
    */
   readonly stillCurrent: () => Promise<void>;
+  readonly hasConnector: (name: string) => boolean;
   /** The status shows the reason until a user restarts the connector. */
   readonly reportLoss: (reason: string) => void;
 }
@@ -61,7 +61,8 @@ interface GivenRecord extends ConnectRecord {
   readonly onStored: SourceRecord["onStored"];
 }
 
-interface OffsetToStore extends Pick<QueuedBatch, "partition" | "offset" | "offsetJson"> {
+interface OffsetToStore extends FormatToStore {
+  readonly offsetJson: string | undefined;
   /** The connector by default. */
   readonly owner?: string;
 }
@@ -104,8 +105,7 @@ class SourceTask {
   readonly #queue = new SourceQueue();
   readonly #lag: ReportedLag;
   readonly #types: TypesHeaders | undefined;
-  readonly #routes: Routes;
-  readonly #keyFormats: KeyFormats;
+  readonly #keys: SourceKeys;
   #hasEnded = false;
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
@@ -123,10 +123,11 @@ class SourceTask {
     }));
     this.#bad = new BadRecords(context);
     this.#lag = new ReportedLag(context.counts);
-    this.#routes = new Routes((partition) => options.storage.offsets.get(context.connectorName, partition));
-    this.#keyFormats = new KeyFormats(context.configuration, (partition) =>
-      options.storage.offsets.get(keyFormatsOwner, partition),
-    );
+    this.#keys = new SourceKeys(context.kafka, context.configuration, {
+      offsets: options.storage.offsets,
+      connectorName: context.connectorName,
+      hasConnector: options.hasConnector,
+    });
     const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
     this.#types = hasTypesHeader ? new TypesHeaders(context.configuration) : undefined;
   }
@@ -172,6 +173,7 @@ class SourceTask {
       offset: offsetOf({}),
       offsetOf,
       offsets: storage.offsets.of(connectorName),
+      routesOf: (topic) => this.#keys.routesOf(topic),
       onCommitted: (committed) => {
         this.#committed = committed;
       },
@@ -230,12 +232,16 @@ class SourceTask {
       }
     }
     const offsets = new Map(batches.map((batch) => [batch.partitionId, batch]));
-    const routes = this.#routes.take().map((route) => ({ ...route, offsetJson: printJson(route.offset) }));
-    const keyFormats = await this.#newKeyFormats();
+    const formats = await this.#keys.take(this.#options.reportLoss);
+    const keyFormats = formats.map((each) => ({
+      ...each,
+      owner: keyFormatsOwner,
+      offsetJson: each.offset && printJson(each.offset),
+    }));
     for (;;) {
       toSend = await this.#withTopics(toSend);
       try {
-        await this.#send(toSend, [...offsets.values(), ...routes, ...keyFormats]);
+        await this.#send(toSend, [...offsets.values(), ...keyFormats]);
         break;
       } catch (error) {
         if (!isRecordRejectedError(error)) throw error;
@@ -252,22 +258,16 @@ class SourceTask {
     for (const { offset, partition } of offsets.values()) this.#committed(offset, partition);
   }
 
-  /** Reports those that differ from the format of their topic's records. */
-  async #newKeyFormats(): Promise<OffsetToStore[]> {
-    const formats = this.#keyFormats.take();
-    for (const { topic, isChanged } of formats)
-      if (isChanged && (await hasRecords(this.#context.kafka, topic)))
-        this.#options.reportLoss(changedKeyFormat(topic));
-    return formats.map((format) => ({ ...format, owner: keyFormatsOwner, offsetJson: printJson(format.offset) }));
-  }
-
   /** `newest`: the last batch of each source partition. */
   async #send(toSend: readonly ToSend[], newest: readonly OffsetToStore[]): Promise<void> {
     const { storage } = this.#options;
     const positions = newest.map(
       ({ owner = this.#context.connectorName, partition, offset, offsetJson }): RoutedRecord => {
         const { key } = storage.offsets.record(owner, partition, offset);
-        return { topic: storage.topic, record: { key: Buffer.from(key), value: Buffer.from(offsetJson) } };
+        return {
+          topic: storage.topic,
+          record: { key: Buffer.from(key), value: offsetJson === undefined ? null : Buffer.from(offsetJson) },
+        };
       },
     );
     const offsets = await this.#producer.transaction((transaction) =>
@@ -338,10 +338,10 @@ class SourceTask {
       if (isTruncateDropped(given, transformed)) this.#options.reportLoss(droppedTruncateMessage(topic));
       if (transformed === undefined) return undefined;
       if (isOldRowDropped(given, transformed)) this.#options.reportLoss(droppedOldRowMessage(topic));
-      const changed = this.#routes.add(given, transformed);
+      const changed = this.#keys.marked(given, transformed);
       stage = "KEY_CONVERTER";
       const key = await converters.key.toBytes(changed.topic, changed.key);
-      this.#keyFormats.add(given, changed);
+      this.#keys.add(given, changed, key);
       stage = "VALUE_CONVERTER";
       const value = await converters.value.toBytes(changed.topic, changed.value);
       stage = "HEADER_CONVERTER";

@@ -1,42 +1,22 @@
-/** Truncate records of tables that share a topic. */
+/** Truncate records and old rows that transforms drop, and the keys that a truncate record deletes in Redis. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { SinkRecord } from "../connector/index.ts";
 import { truncateHeader } from "../connector/truncate-header.ts";
 import { isStoredRow } from "../connectors/redis/stored-rows.ts";
-import { hasMergedTables, rowChangeOf } from "../connectors/row-changes/row-change.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { isOldRowDropped, isTruncateDropped, Routes } from "./truncate-records.ts";
+import { isOldRowDropped, isTruncateDropped } from "./truncate-records.ts";
 
-function routed(routes: Routes, table: string, op: string): ConnectRecord {
-  const value = { op, before: null, after: op === "t" ? null : { id: 1 }, source: { schema: "public", table } };
-  const given: ConnectRecord = {
-    ...{ topic: table, key: { value: null }, value: { value }, headers: [] },
+function event(op: string): ConnectRecord {
+  const value = { op, before: null, after: op === "t" ? null : { id: 1 }, source: { schema: "public", table: "a" } };
+  return {
+    ...{ topic: "a", key: { value: null }, value: { value }, headers: [] },
     ...{ partition: undefined, offset: undefined, timestampMs: undefined },
   };
-  return routes.add(given, { ...given, topic: "orders" });
 }
 
-const isMerged = (record: ConnectRecord, format: string): boolean =>
-  hasMergedTables(rowChangeOf(record as SinkRecord, false)!, format);
-
-test("a truncate record does not apply to a target with other tables of its topic, also after a restart", () => {
-  const first = new Routes(() => undefined);
-  routed(first, "a", "c");
-  assert.equal(isMerged(routed(first, "a", "t"), "${topic}"), false);
-  const [stored] = first.take();
-  assert.deepEqual(first.take(), []);
-  const second = new Routes(() => stored?.offset);
-  const truncate = routed(second, "b", "t");
-  assert.equal(isMerged(truncate, "${topic}"), true);
-  assert.equal(isMerged(truncate, "${schema}.${table}"), false);
-  const [merged] = second.take();
-  assert.equal(isMerged(routed(new Routes(() => merged?.offset), "a", "t"), "${topic}"), true);
-});
-
 test("a truncate record is dropped if the transforms leave neither a value nor its header", () => {
-  const envelope = routed(new Routes(() => undefined), "a", "t");
+  const envelope = event("t");
   const empty = { ...envelope, value: { value: null } };
   const unwrapped = { ...empty, headers: [{ key: truncateHeader, value: true }] };
   assert.equal(isTruncateDropped(envelope, unwrapped), false);
@@ -46,7 +26,6 @@ test("a truncate record is dropped if the transforms leave neither a value nor i
 });
 
 test("the old row is dropped if an update or a deletion has neither a key nor its envelope", () => {
-  const event = (op: string): ConnectRecord => routed(new Routes(() => undefined), "a", op);
   const row = { ...event("u"), value: { value: { id: 1 } } };
   assert.equal(isOldRowDropped(event("u"), row), true);
   assert.equal(isOldRowDropped(event("d"), { ...row, value: { value: null } }), true);

@@ -1,14 +1,11 @@
-/**
- * What transforms can do to a truncate record: drop it, or route it to a topic that has the rows of other tables, too.
- * Sinks would then keep too many rows, or delete too many. Transforms can also drop the old row of a table without a key.
- */
+/** Transforms can drop a truncate record, or the old row of a table without a key. Sinks would then keep too many rows. */
 import { isPlainObject } from "@samsa/values";
-import type { Data, SourceOffset, SourcePartition } from "../connector/index.ts";
-import { mergedTablesHeader, truncateHeader } from "../connector/truncate-header.ts";
+import type { Data } from "../connector/index.ts";
+import { truncateHeader } from "../connector/truncate-header.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 
-const isTruncateEvent = (data: Data): boolean =>
+export const isTruncateEvent = (data: Data): boolean =>
   isPlainObject(data.value) && data.value.op === "t" && isChangeEvent(data);
 
 const hasTruncateHeader = ({ headers }: Pick<ConnectRecord, "headers">): boolean =>
@@ -33,41 +30,3 @@ export function isOldRowDropped(given: ConnectRecord, changed: ConnectRecord): b
 
 export const droppedOldRowMessage = (topic: string): string =>
   `The table of ${topic} has no key, and a transform has dropped the old row of an update or a deletion, so copies keep that row. Give the table a key, set message.key.columns in the source, or remove the transform unwrap.`;
-
-export interface Route {
-  readonly partition: SourcePartition;
-  readonly offset: SourceOffset;
-}
-
-const partitionOf = (topic: string): SourcePartition => ({ samsa: "route", topic });
-
-/** The topics to which a source's transforms have routed changes. Each is stored as an offset, with the changes. */
-export class Routes {
-  readonly #offsetOf: (partition: SourcePartition) => SourceOffset | undefined;
-  /** The original topic; null if there are several. */
-  readonly #origins = new Map<string, unknown>();
-  readonly #unstored = new Map<string, Route>();
-
-  constructor(offsetOf: (partition: SourcePartition) => SourceOffset | undefined) {
-    this.#offsetOf = offsetOf;
-  }
-
-  /** Returns `changed`, with a header if it is the truncate record of one of several tables. */
-  add(given: ConnectRecord, changed: ConnectRecord): ConnectRecord {
-    const { topic } = changed;
-    if (topic === given.topic || !isChangeEvent(given.value)) return changed;
-    const known = this.#origins.has(topic) ? this.#origins.get(topic) : this.#offsetOf(partitionOf(topic))?.from;
-    const from = known === undefined || known === given.topic ? given.topic : null;
-    this.#origins.set(topic, from);
-    if (from !== known) this.#unstored.set(topic, { partition: partitionOf(topic), offset: { from } });
-    if (from !== null || !isTruncateEvent(given.value)) return changed;
-    return { ...changed, headers: [...changed.headers, { key: mergedTablesHeader, value: true }] };
-  }
-
-  /** Returns the offsets that have changed since the last call. */
-  take(): Route[] {
-    const routes = [...this.#unstored.values()];
-    this.#unstored.clear();
-    return routes;
-  }
-}

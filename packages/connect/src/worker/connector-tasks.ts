@@ -12,6 +12,8 @@ import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { type State, type Status, statusRecord, topicRecord } from "../storage/statuses.ts";
+import { keyFormatsOwner } from "../tasks/row-keys/key-formats.ts";
+import type { SinkKeyStorage } from "../tasks/row-keys/sink-keys.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { runSink } from "../tasks/sink-task.ts";
 import { runSource } from "../tasks/source-task.ts";
@@ -165,8 +167,10 @@ export class ConnectorTasks {
           usesTopic: (topic) => this.#usesTopic(task, topic),
         };
         const own = { connector: this.#name, task, hide };
-        if (connector.type === "sink")
-          return runSink({ ...context, progress: withStoredProblems(this.#setup, own, progress) }, connector);
+        if (connector.type === "sink") {
+          const ofSink = withStoredProblems(this.#setup, own, progress);
+          return runSink({ ...context, progress: ofSink }, connector, sinkKeyStorage(this.#setup));
+        }
         const transactionalId = transactionalIdOf(this.#setup, this.#name, task);
         const stillCurrent = async (): Promise<void> => {
           await storage.configurationsCaughtUp();
@@ -175,8 +179,9 @@ export class ConnectorTasks {
           if (!isSame(requested, startedFor)) await whenAborted(signal);
         };
         const { reportLoss, progress: ofSource } = withStoredLosses(this.#setup, own, progress);
+        const hasConnector = (name: string): boolean => storage.configurations.get(name) !== undefined;
         const options = { connector, storage: storage.ofSources, transactionalId, stillCurrent, reportLoss };
-        return runSource({ ...context, progress: ofSource }, options);
+        return runSource({ ...context, progress: ofSource }, { ...options, hasConnector });
       },
     });
     return { task: running, counts };
@@ -206,6 +211,18 @@ export class ConnectorTasks {
     if (storage.statuses.topics(this.#name).includes(topic)) return;
     storage.notice([topicRecord(this.#name, topic, { task, nowMs: kafka.cluster.world.clock.nowMs() })]);
   }
+}
+
+/** A sink does not wait for its writes, since the open transaction of any source would delay it. */
+function sinkKeyStorage({ storage, logger }: ConnectorSetup): SinkKeyStorage {
+  return {
+    offsetOf: (partition) => storage.offsets.get(keyFormatsOwner, partition),
+    store(partition, offset) {
+      storage
+        .storeOffsets([storage.offsets.record(keyFormatsOwner, partition, offset)])
+        .catch((error) => logger.warn(`The format of a sink's keys could not be stored: ${messageWithCauses(error)}`));
+    },
+  };
 }
 
 /** Whether the same tasks shall run. Their settings include those of the connector. */

@@ -74,6 +74,24 @@ test("a source's status names settings that change the key bytes of rows, also i
   }
 });
 
+test("a sink's status names records that were deleted before it has read them", async () => {
+  const idle = sink({ config: {}, write() {} });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { idle } });
+  const { worker, kafka } = opened;
+  const admin = kafka.admin();
+  const at = (offset: number) => [{ topic: "expired", partition: 0, offset }];
+  await admin.topics.create([{ name: "expired" }]);
+  const producer = kafka.producer();
+  for (const value of ["a", "b", "c", "d"]) await producer.send("expired", { value });
+  await admin.groups.alterOffsets("connect-late", at(1));
+  await admin.records.delete(at(3));
+  await worker.configure("late", { "connector.class": "idle", topics: "expired" });
+  const trace = (): string => worker.storage.statuses.tasks("late").get(0)?.trace ?? "";
+  await until(kafka, () => trace() !== "");
+  assert.match(trace(), /offsets 1 to 2 of expired-0 were deleted/);
+  await worker.delete("late");
+});
+
 test("a connector that is resumed and stopped in quick succession ends without tasks", async () => {
   await using opened = await openTestWorker(node.bootstrapServers, { connectors: { counter } });
   const { worker } = opened;

@@ -299,6 +299,45 @@ cases.set("slot.drop.on.stop drops the slot, and remove keeps only a publication
   assert.deepEqual(await publications(), ["shared"]);
 });
 
+cases.set(
+  "a routed table without a key is not doubled by a reset, and a new key transform is reported",
+  async (create, { worker, server }) => {
+    const shop = await create(
+      `${items}; CREATE TABLE log (v int); ALTER TABLE log REPLICA IDENTITY FULL; INSERT INTO log VALUES (1)`,
+    );
+    const route = {
+      transforms: "a",
+      "transforms.a.type": "RegexRouter",
+      "transforms.a.regex": "(.*)log",
+      "transforms.a.replacement": "$1routed",
+    };
+    await shop.configure(route);
+    await shop.addSink("routed", "items");
+    await shop.untilCopied("log");
+    await shop.untilCopied("items");
+    await shop.stop();
+    await shop.request("DELETE", "/offsets");
+    await shop.request("PUT", "/resume");
+    await shop.operations("routed", "t");
+    await shop.sql.unsafe("INSERT INTO log VALUES (2)");
+    await shop.untilCopied("log");
+    assert.doesNotMatch((await shop.status()) + (await shop.sinkStatus()), /trace/);
+    const mask = { "transforms.b.type": "MaskField$Key", "transforms.b.fields": "id" };
+    const sink = {
+      "connector.class": "postgresql-sink",
+      url: server.url(`${shop.name}_copy`),
+      topics: `${shop.name}.public.items`,
+    };
+    await worker.ask("PUT", `/connectors/${shop.name}-copy/config`, { ...sink, ...mask, transforms: "b" });
+    await shop.configure({ ...route, ...mask, transforms: "a,b" });
+    await eventually(async () => {
+      await shop.sql.unsafe("UPDATE items SET v = 'c'");
+      assert.match(await shop.status(), /RUNNING.*keys of \S+items differ/);
+      assert.match(await shop.sinkStatus(), /RUNNING.*get other keys than before/);
+    });
+  },
+);
+
 cases.set("row-level security that hides rows is refused until the user bypasses it", async (create) => {
   const shop = await create(`${items}; CREATE ROLE tenant LOGIN REPLICATION; GRANT SELECT ON items TO tenant;
     ALTER TABLE items ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON items USING (id = 1);

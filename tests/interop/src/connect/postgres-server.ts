@@ -15,8 +15,8 @@ const settings = {
   wal_level: "logical",
   listen_addresses: "127.0.0.1",
   max_connections: "100",
-  max_replication_slots: "20",
-  max_wal_senders: "20",
+  max_replication_slots: "24",
+  max_wal_senders: "24",
   // A killed server keeps what the page cache has.
   fsync: "off",
   wal_keep_size: "64MB",

@@ -146,7 +146,8 @@ async function run({ worker, kafka }: TestWorker, name: string, config: Settings
   });
   const progress = () => {
     const { records = 0, skipped = 0 } = worker.counts(name)[0] ?? {};
-    return records + skipped === count || worker.storage.statuses.tasks(name).get(0)?.trace;
+    const { state, trace } = worker.storage.statuses.tasks(name).get(0) ?? {};
+    return records + skipped === count || (state !== "RUNNING" && trace);
   };
   await eventuallyEquals(progress, true);
   const letters = new Map<unknown, string>();

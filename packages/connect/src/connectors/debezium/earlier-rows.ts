@@ -1,5 +1,7 @@
 /** What decides whether new records of a table replace its earlier rows. */
 import type { Kafka } from "@samsa/client";
+import type { SettingDefinitions, SourceContext } from "../../connector/index.ts";
+import { hasRecords } from "../../connector/topic-records.ts";
 
 /** False if the user may not read the topic's settings. */
 export async function isCompacted(kafka: Kafka, name: string): Promise<boolean> {
@@ -11,3 +13,12 @@ export async function isCompacted(kafka: Kafka, name: string): Promise<boolean> 
 
 export const changedKeyMessage = (table: string): string =>
   `The key of ${table} has changed, so copies may have its rows under the old and the new key. Delete its topic and its rows in the sinks, and reset the offsets.`;
+
+/** Whether a table's topic has records, or one to which its changes were routed. */
+export async function hasEarlierRows(
+  { kafka, routesOf }: Pick<SourceContext<SettingDefinitions>, "kafka" | "routesOf">,
+  topic: string,
+): Promise<boolean> {
+  for (const each of new Set([topic, ...(routesOf?.(topic) ?? [])])) if (await hasRecords(kafka, each)) return true;
+  return false;
+}

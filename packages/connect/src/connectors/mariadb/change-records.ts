@@ -123,7 +123,7 @@ function written(
       if (codec === undefined) return [];
       const value = row[name];
       const read = value === null || value === undefined ? null : codec.read(value);
-      const difference = codec.differenceOf?.(read);
+      const difference = codec.differenceOf?.(read, value);
       if (difference !== undefined) settings.addDifference(`Values of ${database}.${table}.${name} ${difference}.`);
       return [[name, read]];
     }),

@@ -1,5 +1,5 @@
 /** How the values of a column are written. They come as texts, numbers or bytes, from a query or from the binlog. */
-import { integerOf, shortestFloat32 } from "@samsa/values";
+import { epochDayOf, integerOf, shortestFloat32 } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import { bitsCodec, byteaCodec } from "../postgresql/values/binary.ts";
 import { type Codec, stringCodec, type ValueModes } from "../postgresql/values/codec.ts";
@@ -13,7 +13,7 @@ export interface ColumnCodec {
   readonly sqlType: string;
   read(value: unknown): unknown;
   /** Returns what has happened to a value, if this result of `read` differs from it. */
-  differenceOf?(read: unknown): string | undefined;
+  differenceOf?(read: unknown, value?: unknown): string | undefined;
 }
 
 export type MariadbValueModes = ValueModes & { readonly "bigint.unsigned.handling.mode": "long" | "precise" };
@@ -135,11 +135,25 @@ function unsignedCodec(modes: MariadbValueModes): ColumnCodec {
 /** 0000-00-00 is no date. As in Debezium, it becomes null, or the epoch if the column is NOT NULL. */
 function ofDate(codec: Codec, sqlType: string, isNullable: boolean): ColumnCodec {
   const zero = isNullable ? null : codec.read("1970-01-01 00:00:00");
+  const isZero = (value: unknown): boolean => /^\d{4}-(?:00|\d\d-00)/.test(String(value));
+  const difference = `are written as ${isNullable ? "null" : "1970-01-01"} if their month or day is zero`;
   return {
     schema: codec.schema,
     sqlType,
-    read: (value) => (/^\d{4}-(?:00|\d\d-00)/.test(String(value)) ? zero : codec.read(String(value))),
+    read: (value) => (isZero(value) ? zero : codec.read(String(value))),
+    differenceOf: (_, value) =>
+      isZero(value)
+        ? difference
+        : isPastMonth(String(value))
+          ? "are no valid dates, such as 30 February, and may be read as a day of the next month"
+          : undefined,
   };
+}
+
+/** The mode ALLOW_INVALID_DATES stores such days. */
+function isPastMonth(text: string): boolean {
+  const [, year, month, day] = /^(\d{4})-(\d\d)-(29|3\d)/.exec(text) ?? [];
+  return day !== undefined && epochDayOf(Number(year), Number(month), Number(day)) === undefined;
 }
 
 /** Times are durations here, and may be negative or longer than a day. */

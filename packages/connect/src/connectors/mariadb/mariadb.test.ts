@@ -50,6 +50,13 @@ test("TIME values can be negative, and 0000-00-00 is not decoded as a date", () 
   assert.equal(columnCodec({ text: "geometry", labels: [] }, debezium), undefined);
 });
 
+test("a date with a zero month or day, or with a day after the end of its month, is reported", () => {
+  const codec = columnCodec({ text: "date", labels: [] }, debezium, true);
+  assert.match(String(codec?.differenceOf?.(null, "1987-05-00")), /written as null/);
+  assert.match(String(codec?.differenceOf?.(null, "1987-02-29")), /no valid dates/);
+  for (const value of [null, "1987-05-31"]) assert.equal(codec?.differenceOf?.(null, value), undefined);
+});
+
 test("a zero date in a NOT NULL column is the epoch", () => {
   assert.equal(columnCodec({ text: "datetime", labels: [] }, debezium, false)?.read("0000-00-00 00:00:00"), 0);
 });

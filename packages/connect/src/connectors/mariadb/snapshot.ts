@@ -1,6 +1,6 @@
 /** Writes the rows of the unfinished tables, as they are in the open snapshot. */
 import { ConfigurationRefused } from "../../connector/index.ts";
-import { hasRecords } from "../../connector/topic-records.ts";
+import { hasEarlierRows } from "../debezium/earlier-rows.ts";
 import { type CatalogTable, fullName, readColumns } from "./catalog.ts";
 import type { BinlogPosition } from "./position.ts";
 import type { SourceBatches, SourceRun } from "./reading.ts";
@@ -42,7 +42,7 @@ async function* writeTable(reading: SourceRun, table: CatalogTable, { file, pos 
   const { begun } = reading.position;
   if (shape.keySchema === undefined) {
     // Without a key, a sink cannot tell that it already has a row.
-    if (begun.includes(name) || (await hasRecords(context.kafka, shape.topic))) records.addTruncate(shape, origin);
+    if (begun.includes(name) || (await hasEarlierRows(context, shape.topic))) records.addTruncate(shape, origin);
     if (!table.isTransactional)
       reading.status.addDifference(
         `${name} has neither transactions nor a key, so rows that have changed during its snapshot are doubled. Add a primary key and reset the offsets.`,

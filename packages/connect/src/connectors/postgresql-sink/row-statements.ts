@@ -3,6 +3,7 @@ import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { quotedName, quotedTable, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Row } from "../row-changes/row-change.ts";
+import { canRound, isRounded, roundedValues } from "./rounding.ts";
 import { sqlValue } from "./sql-value.ts";
 import type { Column, Columns } from "./target-columns.ts";
 
@@ -25,8 +26,10 @@ export class RowStatements {
   readonly #sql: TransactionSql;
   readonly #table: string;
   readonly #columns: Columns;
+  readonly #report: (problem: string) => void;
 
-  constructor(sql: TransactionSql, table: TableName, columns: Columns) {
+  constructor(sql: TransactionSql, table: TableName, columns: Columns, report: (problem: string) => void) {
+    this.#report = report;
     this.#sql = sql;
     this.#table = quotedTable(table);
     this.#columns = columns;
@@ -113,7 +116,15 @@ export class RowStatements {
         }),
       ),
     );
-    return (await this.#sql.unsafe(statement(given), [printJson(objects)])).count;
+    const { count } = await this.#sql.unsafe(statement(given), [printJson(objects)]);
+    for (const { name, column } of columns.filter(({ column }) => canRound(column))) {
+      const isLossy = rows.some((row, at) => {
+        const value = row.get(name);
+        return value !== undefined && isRounded(value, objects[at]?.[name], column);
+      });
+      if (isLossy) this.#report(roundedValues(this.#table, name, column));
+    }
+    return count;
   }
 }
 

@@ -4,7 +4,9 @@ import { test } from "node:test";
 import type { Schema } from "../../connector/index.ts";
 import { typeOfSchema } from "../../connector/types.ts";
 import { columnTypeOf, isSafeTypeName } from "./column-type.ts";
+import { isRounded } from "./rounding.ts";
 import { sqlValue } from "./sql-value.ts";
+import type { Column } from "./target-columns.ts";
 
 const written = (value: unknown, name: string, schema?: Schema, length?: number) =>
   JSON.stringify(sqlValue({ value, schema, type: schema && typeOfSchema(schema) }, { name, length }, "c"));
@@ -49,4 +51,27 @@ test("isSafeTypeName accepts only valid PostgreSQL type names", () => {
   }
   for (const text of ["int); DROP TABLE items; --", "int, x int", "int DEFAULT 5", ""])
     assert(!isSafeTypeName(text), text);
+});
+
+test("a value counts as rounded if its column stores fewer digits", () => {
+  for (const [value, name, typeText, expected] of [
+    [1.234, "numeric", "numeric(10,2)", true],
+    ["1.230", "numeric", "numeric(10,2)", false],
+    [1.234, "numeric", "numeric", false],
+    [1e-7, "numeric", "numeric(20,10)", false],
+    ["0E-12", "numeric", "numeric(20,10)", false],
+    [2n ** 53n + 1n, "float8", "double precision", true],
+    ["0.10000000000000001", "float8", "double precision", false],
+    [16_777_217, "float4", "real", true],
+    [1.2345678, "float4", "real", false],
+    ["2026-01-01T10:00:00Z", "date", "date", true],
+    ["2026-01-01Z", "date", "date", false],
+    ["2026-01-01T10:00:00.5Z", "timestamp", "timestamp(0) without time zone", true],
+    ["2026-01-01T10:00:00.123456789Z", "timestamptz", "timestamp with time zone", true],
+    ["2026-01-01T10:00:00.123456000Z", "timestamptz", "timestamp with time zone", false],
+  ] as const) {
+    const given = { value, schema: undefined, type: undefined, sourceType: undefined };
+    const column = { name, typeText, length: undefined } as Column;
+    assert.equal(isRounded(given, sqlValue(given, column, "v"), column), expected, `${value} in ${typeText}`);
+  }
 });

@@ -31,7 +31,7 @@ export class TargetTable {
     if (await evolveTable(sql, table, changes, mayHaveKey)) await this.#read(sql);
     // There were only deletions for a table that does not exist.
     if (this.#columns.size === 0) return;
-    const statements = new RowStatements(sql, this.name, this.#columns);
+    const statements = new RowStatements(sql, this.name, this.#columns, this.#options.report);
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
     if (truncatedAt >= 0) await statements.deleteAll();
     for (const run of this.#runsOf(changes.slice(truncatedAt + 1))) {

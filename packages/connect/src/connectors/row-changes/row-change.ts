@@ -7,7 +7,7 @@
 import { isEnvelope, isOperation, isPlainObject, type PlainObject, type Type } from "@samsa/values";
 import { memoize } from "../../connector/cached.ts";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
-import { mergedTablesHeader, truncateHeader } from "../../connector/truncate-header.ts";
+import { mergedTablesHeader, shardedHeader, tableHeader, truncateHeader } from "../../connector/truncate-header.ts";
 import { sinkRecordTypesOf, typeOfData } from "../../connector/types.ts";
 
 export interface Value {
@@ -66,7 +66,8 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
     if (key === undefined && record.headers.some((header) => header.key === truncateHeader))
       return { ...common, row: undefined, isTruncate: true };
     // Behind a delete, or for compaction alone.
-    return key === undefined ? undefined : { ...common, row: undefined };
+    const source = tableIn(record.headers.findLast((header) => header.key === tableHeader)?.value);
+    return key === undefined ? undefined : { ...common, source, row: undefined };
   }
   const fields = value.value;
   if (!isPlainObject(fields)) throw new RecordRefused(record, "the value is not an object, so it has no columns");
@@ -86,21 +87,23 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
     ...common,
     isEnvelope: true,
     isTruncate: op === "t",
-    source:
-      typeof names.schema === "string" && typeof names.table === "string"
-        ? { schema: names.schema, table: names.table }
-        : undefined,
+    source: tableIn(source),
     row: op === "d" ? undefined : envelopeRow("after", after),
     before: key === undefined ? envelopeRow("before", before) : undefined,
   };
 }
 
-export const mergedTablesReason = "the source routes several tables to that topic";
+function tableIn(source: unknown): RowChange["source"] {
+  const { schema, table } = isPlainObject(source) ? source : {};
+  return typeof schema === "string" && typeof table === "string" ? { schema, table } : undefined;
+}
+
+export const mergedTablesReason = "several tables write to that topic";
 
 /** Whether the target of a truncate record has rows of the topic's other tables. `format` gives the target its name. */
 export function hasMergedTables({ record, source }: RowChange, format: string): boolean {
   const isSeparate = source !== undefined && /\$\{schema\}/.test(format) && /\$\{table\}/.test(format);
-  return !isSeparate && record.headers.some(({ key }) => key === mergedTablesHeader);
+  return record.headers.some(({ key }) => key === (isSeparate ? shardedHeader : mergedTablesHeader));
 }
 
 /** Returns the change with the columns of its key in the row, which the results of SQL queries lack. */

@@ -7,7 +7,7 @@
  */
 import { sleep } from "@samsa/env";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
-import { hasRecords } from "../../../connector/topic-records.ts";
+import { hasEarlierRows } from "../../debezium/earlier-rows.ts";
 import { MergedSources } from "../../merged.ts";
 import { tableText } from "../catalog/table-catalog.ts";
 import type { Address } from "../connections/address.ts";
@@ -212,7 +212,7 @@ export class PostgresSourceRun {
   /** Returns false if the snapshot was too early. */
   async *#rowsOf(tables: readonly DiscoveredTable[], running: Running): AsyncGenerator<Item, boolean> {
     const { stream, changes, loading, shapes } = running;
-    const { config, name, kafka } = this.#context;
+    const { config, name } = this.#context;
     const { database, address } = this.#options;
     await using transaction = await Database.beginReading(address, name);
     if (this.#stream === undefined) return false;
@@ -231,7 +231,7 @@ export class PostgresSourceRun {
       shapes,
       rowsMax: config["snapshot.fetch.size"],
       needsTruncate: async (shape) =>
-        loading.needsTruncate(shape) && (loading.hasRows(shape) || (await hasRecords(kafka, shape.topic))),
+        loading.needsTruncate(shape) && (loading.hasRows(shape) || (await hasEarlierRows(this.#context, shape.topic))),
     });
     for await (const each of entries) yield { type: "rows", entries: each };
     return true;

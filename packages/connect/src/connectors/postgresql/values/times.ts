@@ -63,7 +63,7 @@ export function timeCodec(modifier: number, modes: ValueModes): Codec {
 }
 
 /** In UTC, since Connect has no times with another zone. */
-export const zonedTimeCodec: Codec = semanticStringCodec("io.debezium.time.ZonedTime", (text) => {
+const utcTimeCodec: Codec = semanticStringCodec("io.debezium.time.ZonedTime", (text) => {
   const [, time = "", sign = "+", hours = "0", minutes = "0", seconds = "0"] =
     /^([\d:.]+)([+-])(\d+):?(\d+)?:?(\d+)?$/.exec(text) ?? [];
   const offsetSeconds = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds);
@@ -78,6 +78,11 @@ export const zonedTimeCodec: Codec = semanticStringCodec("io.debezium.time.Zoned
   const clock = [Math.floor(wholeSeconds / 3600), Math.floor(wholeSeconds / 60) % 60, wholeSeconds % 60].map(two);
   return `${clock.join(":")}${fraction === "" ? "" : `.${fraction}`}Z`;
 });
+
+export const zonedTimeCodec: Codec = {
+  ...utcTimeCodec,
+  lossOf: (text) => (text.endsWith("+00") ? undefined : "are written in UTC, without their own time zone"),
+};
 
 export function timestampCodec(modifier: number, modes: ValueModes): Codec {
   const mode = modes["time.precision.mode"];

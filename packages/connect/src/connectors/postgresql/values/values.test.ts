@@ -168,3 +168,9 @@ test("a value that its schema cannot represent is rejected, also inside an array
   );
   assert.deepEqual([misfitOf("numeric", "NaN", readable), misfitOf("numeric[]", "{1,NULL}")], ["fits", "fits"]);
 });
+
+test("a timetz that is not in UTC is reported, since it loses its time zone", () => {
+  const codec = codecOfType(type("timetz"), -1, debezium);
+  assert.match(String(codec?.lossOf?.("12:00:00+00:30")), /written in UTC/);
+  assert.equal(codec?.lossOf?.("12:00:00+00"), undefined);
+});

@@ -1,0 +1,53 @@
+/** Finds values that PostgreSQL stores with fewer digits, and without an error. */
+import type { Value } from "../row-changes/row-change.ts";
+import { formatTypedValue, logicalTypeOfSchemaName } from "../row-changes/typed-text.ts";
+import type { Column } from "./target-columns.ts";
+import { fitsColumnType } from "./widening.ts";
+
+const roundingTypes = /^_?(?:numeric|float[48]|date|time|timetz|timestamp|timestamptz)$/;
+/** The limit of `toExponential`. */
+const floatDigitsMax = 100;
+
+export const roundedValues = (table: string, name: string, { typeText }: Column): string =>
+  `The column ${name} of ${table} has the type ${typeText}, so it stores some values with fewer digits. Give it a type that holds them, such as numeric or text, and reset the offsets.`;
+
+export const canRound = ({ name }: Column): boolean => roundingTypes.test(name);
+
+/** `written`: the result of `sqlValue`, which has cut nanoseconds. */
+export function isRounded(given: Value, written: unknown, column: Column): boolean {
+  if (written === null || given.sourceType === column.typeText) return false;
+  if (/float|numeric/.test(column.name)) return isNumberRounded(written, column);
+  return (column.name.includes("time") && hasNanoseconds(given)) || !fitsColumnType(written, column.typeText);
+}
+
+function isNumberRounded(written: unknown, column: Column): boolean {
+  if (Array.isArray(written)) return written.some((item) => isNumberRounded(item, column));
+  const { name, typeText } = column;
+  const isNumeric = name.endsWith("numeric");
+  if (isNumeric ? !typeText.includes("(") : name.endsWith("8") && typeof written === "number") return false;
+  const { digits, scale } = significantOf(String(written));
+  if (digits === "") return false;
+  if (isNumeric) return scale > Number(/,(-?\d+)\)/.exec(typeText)?.[1] ?? 0);
+  const stored = name.endsWith("4") ? Math.fround(Number(written)) : Number(written);
+  return digits.length > floatDigitsMax || significantOf(stored.toExponential(digits.length - 1)).digits !== digits;
+}
+
+/** Without leading and trailing zeros, so 0 and NaN have no digits. */
+function significantOf(text: string): { readonly digits: string; readonly scale: number } {
+  const [, whole = "", fraction = "", exponent = 0] = /^[+-]?(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i.exec(text) ?? [];
+  const all = whole + fraction;
+  let end = all.length;
+  while (all[end - 1] === "0") end--;
+  return { digits: all.slice(0, end).replace(/^0+/, ""), scale: end - whole.length - Number(exponent) };
+}
+
+function hasNanoseconds({ value, schema, type }: Omit<Value, "sourceType">): boolean {
+  if (Array.isArray(value)) {
+    const inner = { schema: schema?.items, type: type?.kind === "list" ? type.items : undefined };
+    return value.some((item) => item !== null && hasNanoseconds({ ...inner, value: item }));
+  }
+  const known = logicalTypeOfSchemaName(schema) ?? type;
+  const isFine = known !== undefined && "digits" in known && known.digits > 6;
+  const text = typeof value === "string" ? value : isFine ? formatTypedValue(value, known, "") : undefined;
+  return /\.\d{6}0*[1-9]/.test(text ?? "");
+}

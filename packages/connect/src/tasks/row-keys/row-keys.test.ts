@@ -1,0 +1,260 @@
+/** Rows that get another key than before, in sources and in sinks, on a real node. */
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { FakeRegistry } from "@samsa/registry/testing";
+import { type RunningNode, startNode } from "samsa";
+import { readConfiguration } from "../../configuration/connector-configuration.ts";
+import { Plugins } from "../../configuration/plugins.ts";
+import { noSecrets } from "../../configuration/secrets.ts";
+import type { Schema, SinkRecord, SourceOffset, SourcePartition } from "../../connector/index.ts";
+import { builtInConnectors } from "../../connectors/built-in.ts";
+import { hasEarlierRows } from "../../connectors/debezium/earlier-rows.ts";
+import { hasMergedTables, rowChangeOf } from "../../connectors/row-changes/row-change.ts";
+import type { StringMap } from "../../storage/configurations.ts";
+import { Offsets } from "../../storage/offsets.ts";
+import type { ConnectRecord } from "../../transforms/index.ts";
+import { keyFormatsOwner } from "./key-formats.ts";
+import { SinkKeys } from "./sink-keys.ts";
+import { SourceKeys } from "./source-keys.ts";
+
+let node: RunningNode;
+let kafka: Kafka;
+before(async () => {
+  node = await startNode();
+  kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  await kafka.admin().topics.create([{ name: "users" }]);
+  const producer = kafka.producer();
+  await producer.send("users", { key: '{"id":1}', value: "{}" });
+  await producer.close();
+});
+after(async () => {
+  await kafka.close();
+  await node.stop();
+});
+
+async function configured(config: StringMap) {
+  const plugins = new Plugins(builtInConnectors("test"), "test");
+  const world = createRealWorld({ logger: silentLogger });
+  const configuration = await readConfiguration(
+    { name: "a", ...config },
+    { plugins, secrets: noSecrets, defaults: {}, world },
+  );
+  assert.deepEqual(configuration.errors, []);
+  return configuration;
+}
+
+function chain(...steps: readonly StringMap[]): StringMap {
+  const settings = steps.flatMap((step, at) =>
+    Object.entries(step).map(([name, value]) => [`transforms.${at}.${name}`, value]),
+  );
+  return { transforms: steps.map((_, at) => at).join(), ...Object.fromEntries(settings) };
+}
+
+const keySchema: Schema = { type: "struct", fields: [{ type: "int32", field: "id" }] };
+
+function event(op: string, table = "users", id = 1): ConnectRecord {
+  const after = op === "d" ? null : { id, email: "ada@example.org", age: 36 };
+  return {
+    ...{ topic: "users", partition: 0, offset: 0, timestampMs: 0, headers: [] },
+    key: { schema: keySchema, value: { id } },
+    value: { value: op === "tombstone" ? null : { op, source: { schema: "public", table }, before: null, after } },
+  };
+}
+
+/** Each call runs a new task. */
+function connectors() {
+  const offsets = new Offsets();
+  const offsetOf = (partition: SourcePartition) => offsets.get(keyFormatsOwner, partition);
+  const store = (partition: SourcePartition, offset: SourceOffset | undefined) =>
+    offsets.replay(offsets.record(keyFormatsOwner, partition, offset).key, offset && JSON.stringify(offset));
+  const run = async (settings: StringMap, records: readonly ConnectRecord[]) => {
+    const configuration = await configured({
+      "connector.class": "postgresql",
+      url: "postgres://a@127.0.0.1:1/a",
+      ...settings,
+    });
+    const keys = new SourceKeys(kafka, configuration, {
+      offsets,
+      connectorName: settings.name ?? "a",
+      hasConnector: (name) => name !== "deleted",
+    });
+    const written: ConnectRecord[] = [];
+    for (const given of records) {
+      const changed = keys.marked(given, configuration.transform(given)!);
+      keys.add(given, changed, await configuration.converters.key.toBytes(changed.topic, changed.key));
+      written.push(changed);
+    }
+    const problems: string[] = [];
+    for (const { partition, offset } of await keys.take((problem) => problems.push(problem))) store(partition, offset);
+    return { keys, written, problems: problems.join() };
+  };
+  return {
+    run,
+    source: async (settings: StringMap, records = [event("c")]) => (await run(settings, records)).problems,
+    async sink(settings: StringMap, records = [event("c")]): Promise<{ problems: string; tables: unknown[] }> {
+      const configuration = await configured({
+        "connector.class": "redis",
+        url: "redis://127.0.0.1:1",
+        topics: "users",
+        ...settings,
+      });
+      const problems: string[] = [];
+      const tables: unknown[] = [];
+      const keys = new SinkKeys(configuration, { offsetOf, store }, (problem) => problems.push(problem));
+      for (const record of records) {
+        const bytes = Buffer.from(JSON.stringify(record.key.value));
+        const given = { ...record, key: await configuration.converters.key.fromBytes("users", bytes) };
+        tables.push(
+          rowChangeOf(keys.add(given, configuration.transform(given)!, bytes) as SinkRecord, false)?.source?.table,
+        );
+      }
+      keys.written();
+      return { problems: problems.join(), tables };
+    },
+  };
+}
+
+const json = { "key.converter": "json", "key.converter.schemas.enable": "false" };
+const unwrap = { type: "unwrap" };
+const byEmail = { type: "ValueToKey", fields: "email" };
+const mask = (side: string, fields: string): StringMap => ({ type: `MaskField$${side}`, fields });
+const forOthers = { predicates: "p", "predicates.p.type": "TopicNameMatches", "predicates.p.pattern": "orders" };
+const changes: readonly (readonly [StringMap, StringMap, boolean])[] = [
+  [{}, {}, false],
+  [{}, json, false],
+  [{}, chain(unwrap, mask("Value", "id")), false],
+  [{}, { ...chain({ ...mask("Key", "id"), predicate: "p" }), ...forOthers }, false],
+  [chain(unwrap, byEmail), chain(unwrap, mask("Value", "age"), byEmail), false],
+  [{}, chain(mask("Key", "id")), true],
+  [chain(mask("Key", "id")), {}, true],
+  [chain(mask("Key", "id")), chain({ ...mask("Key", "id"), replacement: "7" }), true],
+  [chain(unwrap, byEmail), chain(unwrap, mask("Value", "email"), byEmail), true],
+];
+
+test("sources and sinks report changed transforms once, and only if these decide the key", async () => {
+  for (const [first, second, isChanged] of changes) {
+    const { source, sink } = connectors();
+    for (const run of [source, async (settings: StringMap) => (await sink(settings)).problems]) {
+      await run(first);
+      assert.match(await run(second), isChanged ? /may have rows twice/ : /^$/, JSON.stringify(second));
+      assert.equal(await run(second), "");
+    }
+  }
+});
+
+test("a source reports a converter that puts a text key in quotes", async () => {
+  const { source } = connectors();
+  const text = chain(unwrap, byEmail, { type: "ExtractField$Key", field: "email" });
+  await source(text);
+  assert.equal(await source({ ...text, "key.converter": "text" }), "");
+  assert.match(await source({ ...text, ...json }), /may have rows twice/);
+});
+
+test("a source reports a key schema that has another id or text", async (test) => {
+  const registry = new FakeRegistry();
+  const port = await registry.listen(createRealWorld({ logger: silentLogger }));
+  test.after(() => registry.close());
+  const avro = { "key.converter": "avro", "key.converter.schema.registry.url": `http://127.0.0.1:${port}` };
+  for (const settings of [avro, { "key.converter": "json" }]) {
+    const { source } = connectors();
+    await source(settings);
+    assert.equal(await source(settings), "");
+    const renamed = { ...event("c"), key: { schema: { ...keySchema, name: "Other" }, value: { id: 1 } } };
+    assert.match(
+      await source(
+        {
+          ...settings,
+          ...(settings === avro ? { "key.converter.key.subject.name.strategy": "RecordNameStrategy" } : {}),
+        },
+        [renamed],
+      ),
+      /may have rows twice/,
+    );
+  }
+});
+
+test("a source without a stored format compares its keys with the last ones of the topic", async () => {
+  assert.equal(await connectors().source({}), "");
+  assert.match(await connectors().source({ "key.converter": "json" }), /may have rows twice/);
+});
+
+test("a sink reports another key converter, also at a deletion, unless it has another target", async () => {
+  const { sink } = connectors();
+  const text = { "key.converter": "bytes" };
+  await sink({});
+  assert.equal((await sink({ ...text, url: "redis://127.0.0.1:1/2" })).problems, "");
+  assert.match((await sink(text, [event("tombstone")])).problems, /may have rows twice/);
+  assert.match((await sink({ "key.converter": "text" })).problems, /may have rows twice/);
+});
+
+test("deletions are reported if they lack the key that a transform gives to rows", async () => {
+  for (const [fields, expected] of [
+    ["email", /deletions lack/],
+    ["id", /^$/],
+  ] as const) {
+    const { source, sink } = connectors();
+    const settings = chain(unwrap, { type: "ValueToKey", fields });
+    await source(settings);
+    await sink(settings);
+    assert.match(await source(settings, [event("d")]), expected);
+    assert.match((await sink(settings, [event("d")])).problems, expected);
+  }
+});
+
+test("a tombstone has the table of its topic's envelopes, also after a restart", async () => {
+  const { sink } = connectors();
+  await sink({}, [event("c", "Users 2")]);
+  assert.deepEqual(await sink({}, [event("tombstone")]), { problems: "", tables: ["Users 2"] });
+  assert.deepEqual(await sink({}, [event("d", "other"), event("tombstone")]), {
+    problems: "",
+    tables: ["other", "other"],
+  });
+  assert.match((await sink({}, [event("d", "other", 2), event("tombstone")])).problems, /has several tables/);
+  assert.deepEqual((await sink(chain(unwrap), [event("c"), event("d")])).tables, [undefined, undefined]);
+});
+
+const routedTo = (topic: string): StringMap => chain({ type: "RegexRouter", regex: ".*", replacement: topic });
+const from = (topic: string, op: string): ConnectRecord => ({ ...event(op), topic });
+const isMerged = ({ written }: { readonly written: ConnectRecord[] }, format = "${topic}"): boolean =>
+  hasMergedTables(rowChangeOf(written.at(-1) as SinkRecord, false)!, format);
+
+test("a truncate record does not apply to the other tables of its topic, routed or not, of any connector", async () => {
+  const { run } = connectors();
+  assert.equal(isMerged(await run({}, [event("c"), event("t")])), false);
+  const second = await run(routedTo("users"), [from("shard", "c"), from("shard", "t")]);
+  assert.equal(isMerged(second), true);
+  assert.equal(isMerged(second, "${schema}.${table}"), false);
+  assert.equal(isMerged(await run({}, [event("t")])), true);
+  assert.equal(isMerged(await connectors().run(routedTo("users"), [from("a", "c"), from("b", "t")])), true);
+});
+
+test("a truncate record does not apply to the rows of another existing connector with the same topics", async () => {
+  const { run } = connectors();
+  await run({ name: "deleted" }, [event("c")]);
+  assert.equal(isMerged(await run({ name: "first" }, [event("c"), event("t")])), false);
+  assert.equal(isMerged(await run({ name: "first" }, [event("t")])), false);
+  assert.equal(isMerged(await run({ name: "second" }, [event("t")])), true);
+});
+
+test("a truncate record does not apply to a target that has the same table of another shard", async () => {
+  const { run } = connectors();
+  await run(routedTo("users"), [from("east.public.users", "c")]);
+  assert.equal(isMerged(await run(routedTo("users"), [from("west.public.users", "t")]), "${schema}.${table}"), true);
+});
+
+test("a topic without records no longer counts as shared with its earlier tables", async () => {
+  const { run } = connectors();
+  await run(routedTo("empty"), [from("a", "c")]);
+  await run(routedTo("empty"), [from("b", "c")]);
+  assert.equal(isMerged(await run(routedTo("empty"), [from("b", "t")])), false);
+});
+
+test("a table has earlier rows if its changes were routed to a topic with records", async () => {
+  const { keys } = await connectors().run(routedTo("users"), [from("a", "r")]);
+  const context = { kafka, routesOf: (topic: string) => keys.routesOf(topic) };
+  assert.equal(await hasEarlierRows(context, "a"), true);
+  assert.equal(await hasEarlierRows(context, "b"), false);
+});

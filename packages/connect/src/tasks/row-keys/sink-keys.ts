@@ -1,0 +1,126 @@
+/** What a sink of rows needs to find a row again: the same key as before, and the table of a tombstone. */
+import { isPlainObject, printJson, printUnquoted } from "@samsa/values";
+import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
+import { memoize } from "../../connector/cached.ts";
+import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
+import { tableHeader } from "../../connector/truncate-header.ts";
+import { plainConverter } from "../../converters/index.ts";
+import type { ConnectRecord } from "../../transforms/index.ts";
+import { fieldNamesOf, hashOf, KeyFormats, type OffsetOf, settingsLike } from "./key-formats.ts";
+
+export interface SinkKeyStorage {
+  readonly offsetOf: OffsetOf;
+  store(partition: SourcePartition, offset: SourceOffset): void;
+}
+
+interface Table {
+  readonly schema: string;
+  readonly table: string;
+}
+
+interface TopicTables {
+  readonly partition: SourcePartition;
+  /** That of its envelopes. Null if there are several, and undefined if its rows have none. */
+  table: Table | null | undefined;
+}
+
+const nameFormats = ["key.format", "index.format", "table.name.format"];
+
+const changedKeys = (topic: string): string =>
+  `The rows of ${topic} get other keys than before, since key.converter, decode.keys or a transform has changed. So the target may have rows twice and keep deleted ones. Delete its rows of that topic, and reset the offsets.`;
+
+const unknownTable = (topic: string): string =>
+  `A tombstone of ${topic} does not follow its deletion, as after compaction, and the topic has several tables. So the target may keep that row. Use \${topic} for the target's name, or give each table a topic.`;
+
+export const isRowSink = ({ connector }: ConnectorConfiguration): boolean => "decode.keys" in connector.config;
+
+export class SinkKeys {
+  readonly #configuration: ConnectorConfiguration;
+  readonly #storage: SinkKeyStorage;
+  readonly #report: (problem: string) => void;
+  readonly #target: string;
+  /** Whether the target of a row depends on the table in its envelope. */
+  readonly #usesTables: boolean;
+  readonly #formats: KeyFormats;
+  readonly #topics = new Map<string, TopicTables>();
+  /** The last deletion of each partition. */
+  readonly #deletions = new Map<string, { readonly key: Buffer; readonly table: Table }>();
+
+  constructor(configuration: ConnectorConfiguration, storage: SinkKeyStorage, report: (problem: string) => void) {
+    this.#configuration = configuration;
+    this.#storage = storage;
+    this.#report = report;
+    const { own, plugin } = configuration;
+    const format = String(nameFormats.map((name) => own[name]).find((each) => each !== undefined));
+    const url = URL.parse(String(own.url));
+    this.#target = hashOf([plugin.name, url?.host, url?.pathname, format]);
+    this.#usesTables = /^$|\$\{(?:schema|table)\}/.test(format);
+    this.#formats = new KeyFormats({ configuration, offsetOf: storage.offsetOf, owner: { target: this.#target } });
+  }
+
+  /** Returns `changed`, the result of the transforms, with its table if it is a tombstone. `bytes`: the key in Kafka. */
+  add(given: ConnectRecord, changed: ConnectRecord, bytes: Buffer | null): ConnectRecord {
+    const { value } = changed.value;
+    if (isPlainObject(value) && value.op === "t" && bytes === null) return changed;
+    const aspects = () => {
+      const { keyFormat, own } = this.#configuration;
+      const { columns, value: key } = changed.key;
+      const isDecodable = columns !== undefined || (typeof key === "string" && key.startsWith('"'));
+      const converter = settingsLike(this.#configuration, /^key\.converter\.(?:schemas\.enable|schema\.content)$/);
+      return {
+        converter: [[keyFormat, converter], isReadAsPlain(given, bytes) || [keyFormat, converter]],
+        decoding: [own["decode.keys"], isDecodable && own["decode.keys"]],
+      } as const;
+    };
+    this.#formats.add({ given, changed, version: 0, frame: () => fieldNamesOf(changed.key.value), aspects });
+    return this.#usesTables && bytes !== null ? this.#withTable(given, changed, bytes) : changed;
+  }
+
+  /** The added records are written. Settings that the target has refused leave no rows, so they do not count. */
+  written(): void {
+    const { formats, changedTopics, problems } = this.#formats.take();
+    for (const problem of [...changedTopics.map(changedKeys), ...problems]) this.#report(problem);
+    for (const { partition, offset } of formats) this.#storage.store(partition, offset);
+  }
+
+  /** Compaction can remove the envelope of a deletion, and the topic's name need not be that of the table. */
+  #withTable(given: ConnectRecord, changed: ConnectRecord, key: Buffer): ConnectRecord {
+    const known = memoize(this.#topics, given.topic, (): TopicTables => {
+      const partition = { target: this.#target, tableOf: given.topic };
+      const stored = this.#storage.offsetOf(partition)?.table;
+      return { partition, table: typeof stored === "string" ? JSON.parse(stored) : undefined };
+    });
+    const { value = null } = changed.value;
+    const location = `${given.partition} ${given.topic}`;
+    if (value === null) {
+      const deletion = this.#deletions.get(location);
+      const table = deletion?.key.equals(key) ? deletion.table : known.table;
+      if (table === null) this.#report(unknownTable(given.topic));
+      return table ? { ...changed, headers: [...changed.headers, { key: tableHeader, value: table }] } : changed;
+    }
+    const table = tableIn(value);
+    if (table !== undefined && (value as { readonly op: unknown }).op === "d")
+      this.#deletions.set(location, { key: Buffer.from(key), table });
+    const isSame = known.table?.schema === table?.schema && known.table?.table === table?.table;
+    if (known.table === null ? table !== undefined : isSame) return changed;
+    known.table = table !== undefined && known.table !== undefined ? null : table;
+    this.#storage.store(known.partition, known.table === undefined ? {} : { table: printJson(known.table) });
+    return changed;
+  }
+}
+
+function tableIn(value: unknown): Table | undefined {
+  if (!isPlainObject(value) || typeof value.op !== "string" || !isPlainObject(value.source)) return undefined;
+  const { schema, table } = value.source;
+  return typeof schema === "string" && typeof table === "string" ? { schema, table } : undefined;
+}
+
+function isReadAsPlain({ topic, key }: ConnectRecord, bytes: Buffer | null): boolean {
+  try {
+    const plain = plainConverter.fromBytes(topic, bytes) as ConnectRecord["key"];
+    const isAlike = fieldNamesOf(plain.value) === fieldNamesOf(key.value);
+    return bytes === null || (isAlike && printUnquoted(plain.value) === printUnquoted(key.value));
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * Compares the key bytes that a database source writes with those that its topics have.
+ *
+ * The stored formats also show which tables write to a topic, by whichever connector. A truncate record must not delete
+ * the rows of another table.
+ */
+import { type Kafka, KafkaError } from "@samsa/client";
+import { parseExactJson, printType } from "@samsa/values";
+import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
+import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
+import { hasRecords, partitionsOf } from "../../connector/topic-records.ts";
+import { mergedTablesHeader, shardedHeader } from "../../connector/truncate-header.ts";
+import { encodedTypeOf } from "../../connector/types.ts";
+import { plainConverter } from "../../converters/index.ts";
+import type { Offsets } from "../../storage/offsets.ts";
+import { isChangeEvent } from "../../transforms/debezium-unwrap.ts";
+import type { ConnectRecord } from "../../transforms/index.ts";
+import { isTruncateEvent } from "../truncate-records.ts";
+import { fieldNamesOf, hashOf, type KeyFormat, KeyFormats, keyFormatsOwner, settingsLike } from "./key-formats.ts";
+
+/** Settings that can change the type of a key. Sources themselves handle ALTER TABLE and `message.key.columns`. */
+const typeSetting = /^(?:transforms|predicates)\b|\.(?:handling|precision)\.mode$/;
+/** So many offsets at the end of a topic are read if its format is not stored. */
+const comparedOffsets = 20;
+/** A zero and the id of the schema. */
+const registryPrefixBytes = 5;
+
+const changedKeys = (topic: string): string =>
+  `The keys of ${topic} differ from earlier ones, since key.converter, the key's schema or registry, a transform or a type's mode has changed. So copies may have rows twice. Delete the topic and its rows in the sinks, and reset the offsets.`;
+
+/** Without `topic.prefix`. */
+const tableNameIn = (topic: string): string => topic.split(".").slice(-2).join(".");
+
+export interface FormatToStore {
+  readonly partition: SourcePartition;
+  /** Undefined deletes it. */
+  readonly offset: SourceOffset | undefined;
+}
+
+export interface SourceKeysOptions {
+  readonly offsets: Offsets;
+  readonly connectorName: string;
+  readonly hasConnector: (name: string) => boolean;
+}
+
+export class SourceKeys {
+  readonly #kafka: Kafka;
+  readonly #configuration: ConnectorConfiguration;
+  readonly #options: SourceKeysOptions;
+  readonly #formats: KeyFormats;
+
+  constructor(kafka: Kafka, configuration: ConnectorConfiguration, options: SourceKeysOptions) {
+    const { offsets } = options;
+    this.#kafka = kafka;
+    this.#configuration = configuration;
+    this.#options = options;
+    this.#formats = new KeyFormats({ configuration, offsetOf: (partition) => offsets.get(keyFormatsOwner, partition) });
+  }
+
+  /** The topics to which changes for this topic have been routed. */
+  routesOf(original: string): string[] {
+    return this.#stored.flatMap(({ topic, from }) => (from === original ? [String(topic)] : []));
+  }
+
+  /** Returns `changed`, with a header if it is the truncate record of one of several tables in its topic. */
+  marked(given: ConnectRecord, changed: ConnectRecord): ConnectRecord {
+    if (!isTruncateEvent(given.value)) return changed;
+    const { connectorName, hasConnector } = this.#options;
+    // Shards can have the same topic.prefix. A connector that is deleted was replaced by this one.
+    const isOther = ({ topic, from, connector = connectorName }: SourcePartition): boolean =>
+      topic === changed.topic &&
+      (from !== given.topic || (connector !== connectorName && hasConnector(String(connector))));
+    const others = [...this.#stored, ...this.#formats.partitions].filter(isOther);
+    if (others.length === 0) return changed;
+    const isSharded = others.some(({ from }) => tableNameIn(String(from)) === tableNameIn(given.topic));
+    const added = (isSharded ? [mergedTablesHeader, shardedHeader] : [mergedTablesHeader]).map((key) => ({
+      key,
+      value: true,
+    }));
+    return { ...changed, headers: [...changed.headers, ...added] };
+  }
+
+  /** `changed`: the result of the transforms. `bytes`: its key. */
+  add(given: ConnectRecord, changed: ConnectRecord, bytes: Buffer | null): void {
+    if (!isChangeEvent(given.value) || isTruncateEvent(given.value)) return;
+    const { key, topic } = changed;
+    const aspects = () => {
+      const { keyFormat, converters } = this.#configuration;
+      const decimals = converters.key.structs?.decimals ?? "text";
+      const isPlain =
+        bytes === null || bytes.equals((plainConverter.toBytes(topic, key) as Buffer | null) ?? Buffer.of());
+      const type = printType(encodedTypeOf(key.schema, { decimals }));
+      return {
+        converter: [keyFormat, isPlain || keyFormat],
+        type: [[settingsLike(this.#configuration, typeSetting), decimals], type],
+      } as const;
+    };
+    this.#formats.add({ given, changed, version: key.schema, frame: () => this.#frameOf(bytes), aspects });
+  }
+
+  /** Returns the formats that are to be stored with the added records. Call it before these are written. */
+  async take(report: (problem: string) => void): Promise<readonly FormatToStore[]> {
+    const { formats, changedTopics, problems } = this.#formats.take();
+    const topics = new Set(changedTopics);
+    for (const format of formats) if (await this.#hasOtherFrame(format)) topics.add(format.topic);
+    for (const topic of topics) if (await hasRecords(this.#kafka, topic)) report(changedKeys(topic));
+    for (const problem of problems) report(problem);
+    const connector = this.#options.connectorName;
+    const writers = formats.map(({ partition }) => ({ partition: { ...partition, connector }, offset: {} }));
+    return [...(await this.#outdated(formats)), ...formats, ...writers];
+  }
+
+  /** Those of sinks have a target. */
+  get #stored(): SourcePartition[] {
+    return this.#options.offsets
+      .of(keyFormatsOwner)
+      .flatMap(({ partition }) => ("target" in partition ? [] : [partition]));
+  }
+
+  /** A topic that is created again no longer has the rows of other tables. */
+  async #outdated(formats: readonly KeyFormat[]): Promise<FormatToStore[]> {
+    if (formats.length === 0) return [];
+    const stored = Map.groupBy(this.#stored, ({ topic }) => topic);
+    const outdated: FormatToStore[] = [];
+    for (const [topic, own] of Map.groupBy(formats, ({ topic }) => topic)) {
+      const others =
+        stored.get(topic)?.filter(({ from }) => own.every(({ partition }) => partition.from !== from)) ?? [];
+      if (others.length > 0 && !(await hasRecords(this.#kafka, topic)))
+        outdated.push(...others.map((partition) => ({ partition, offset: undefined })));
+    }
+    return outdated;
+  }
+
+  get #hasSchema(): boolean {
+    return this.#configuration.converters.key.structs?.hasSchema === true;
+  }
+
+  async #hasOtherFrame({ topic, offset, earlier }: KeyFormat): Promise<boolean> {
+    if (earlier !== undefined) return this.#hasSchema && earlier.type === offset.type && earlier.frame !== offset.frame;
+    // Debezium or the first release may have written the topic.
+    const frames = (await lastKeys(this.#kafka, topic)).map((key) => hashOf(this.#frameOf(key)));
+    return frames.length > 0 && !frames.includes(String(offset.frame));
+  }
+
+  /** The schema or its id; without one, the names of the fields. */
+  #frameOf(key: Buffer | null): string {
+    if (key === null) return fieldNamesOf(null);
+    if (this.#hasSchema)
+      return key.toString("latin1", 0, key[0] === 0 ? registryPrefixBytes : key.indexOf(',"payload":'));
+    try {
+      return fieldNamesOf(parseExactJson(key));
+    } catch {
+      return "";
+    }
+  }
+}
+
+/** Those of one partition that has some. Empty if the user may only write to the topic. */
+async function lastKeys(kafka: Kafka, topic: string): Promise<Buffer[]> {
+  const all = await partitionsOf(kafka, topic);
+  if (all.length === 0) return [];
+  const { records } = kafka.admin();
+  const [starts, ends] = await Promise.all([records.offsets(all, "earliest"), records.offsets(all, "latest")]);
+  const keys: Buffer[] = [];
+  for (const { partition, offset: end = 0 } of ends) {
+    const start = starts.find((each) => each.partition === partition)?.offset ?? end;
+    if (start >= end || keys.length > 0) continue;
+    const partitions = [{ topic, partition, offset: Math.max(start, end - comparedOffsets) }];
+    const consumer = kafka.consumer({ partitions, from: "earliest", until: "end" });
+    try {
+      for await (const { key } of consumer) if (key !== null) keys.push(Buffer.from(key));
+    } catch (error) {
+      if (KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED") return [];
+      throw error;
+    } finally {
+      await consumer.close();
+    }
+  }
+  return keys;
+}
