@@ -154,7 +154,7 @@ test("the folders of a package import downwards only", (context) => {
   assert.deepEqual(findImportCycles(place), [["down", "up"]], "a circle is found");
 });
 
-test("private members are #private; only constructors use the keyword", () => {
+test("private members use #names; only constructors use the private keyword", () => {
   const marked = globSync("{packages,tests,bench,tools}/**/*.ts", {
     cwd: root,
     exclude: ["**/node_modules/**"],
@@ -370,7 +370,7 @@ test("each test file is part of npm test, npm run browser or a suite of npm run 
   );
 });
 
-test("the source text that each mutant replaces exists exactly once", () => {
+test("the source text that each injected bug replaces exists exactly once", () => {
   const wrong: string[] = [];
   let count = 0;
   for (const path of globSync("tests/crash/src/*mutants*.ts", { cwd: root })) {

@@ -15,7 +15,7 @@ async function takes(seenMs: readonly number[]) {
   return take;
 }
 
-test("a benchmark run without host stalls counts", async () => {
+test("a benchmark run is kept if the machine did not stall during it", async () => {
   assert.deepEqual(await takes([0.4]), { result: 0, retaken: 0, longestMs: 0.4 });
 });
 

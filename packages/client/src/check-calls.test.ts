@@ -40,7 +40,7 @@ describe("a call with invalid arguments is rejected with BAD_OPTION", () => {
     test(name, () => assert.rejects(call(), { code: "BAD_OPTION", message }));
 });
 
-test("an unknown field is ignored, with a warning that suggests a similar name", async () => {
+test("an unknown field in a call's options is ignored, with a warning that suggests a similar name", async () => {
   const signal = AbortSignal.abort();
   const options = { signal, timeout: 5, other: 1 };
   const seen = [{ name: "orders", partitons: 3, id: "of an earlier answer" }];

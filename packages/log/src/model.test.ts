@@ -229,7 +229,7 @@ for (const { name, ...options } of [
   { name: "without a tail cache", tailCacheBytesMax: 0 },
   { name: "on a slow disk", tailCacheBytesMax: 8 * 1024, isSlow: true },
 ]) {
-  test(`log reads match the model after random operations, ${name}`, async () => {
+  test(`log reads match a reference model after random operations, ${name}`, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 1, max: 2 ** 31 }),

@@ -499,7 +499,7 @@ test("the high watermark stays within the log, and the last stable offset waits 
   }
 });
 
-test("a transaction index that was searched counts toward the index cache", async (context) => {
+test("a transaction index that was searched counts toward the index cache's memory limit", async (context) => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
   await t.append(abortMarker(9, 0), { origin: "coordinator" });

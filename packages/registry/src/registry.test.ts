@@ -70,7 +70,7 @@ test("values of an older schema are resolved to the reader schema, and each sche
   assert.equal(type.prepare?.(Buffer.from(bytes as Uint8Array)), undefined, "nothing is awaited from now on");
 });
 
-test("values of all versions of the subject are read without waiting", async (context) => {
+test("the registry client reads values of all versions of a subject without waiting for a request", async (context) => {
   const { server, registry } = await start(context);
   server.add("orders-value", JSON.stringify(order));
   const old = Buffer.from("00000000010e", "hex");

@@ -47,7 +47,7 @@ function refusedIn(message: string, commands: readonly string[]): string[] {
   return [...options, ...keys.filter((key) => !samsaKeyNames.includes(key) && !key.endsWith(".url"))];
 }
 
-test("the hint check detects an unknown option or setting in a message", () => {
+test("the test of hints in messages detects an unknown option or setting", () => {
   assert.deepEqual(refusedIn("Add --endpoint or samsa.sql.name, not samsa gateway --metrics.", ["start"]), [
     "start --endpoint",
     "samsa.sql.name",

@@ -21,7 +21,7 @@ async function reported(mainClass: string, ...words: string[]): Promise<string> 
   return (await kafkaTool(mainClass, ["--bootstrap-server", bootstrap, ...words])).stdout.toString();
 }
 
-test("a user is added and removed, and the password is never shown", async () => {
+test("the console adds and removes a user, and never shows the password", async () => {
   const page = await openPage("/users");
   await page.getByText("No user has a SCRAM password yet.").waitFor();
   await checkAccess(page);

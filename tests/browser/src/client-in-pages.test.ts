@@ -36,7 +36,7 @@ for (const bundler of bundlers) {
   });
 }
 
-test("a page and a program in Node share the partitions of a group, and the page leaves from within its loop", async () => {
+test("a web page and a Node program share a group's partitions, and the page can leave from within its loop", async () => {
   const topic = "shared-orders";
   await kafka.admin().topics.create([{ name: topic, partitions: 4 }]);
   const page = await openPage("vite");

@@ -28,7 +28,7 @@ function words(frame: Frame, topic = "words"): (string | null)[] {
   return frame.replicas.find((replica) => replica.topic === topic)?.records.map(({ value }) => value) ?? [];
 }
 
-test("rewinding a simulation and choosing another action changes its future and its URL", async () => {
+test("rewinding the introduction's simulation and choosing another action changes the outcome and the URL", async () => {
   const page = await introduction.openPage();
   await inputMethods.pointer(page, "Append");
   await waitUntilIdle(page);
@@ -101,7 +101,7 @@ test("axe finds no accessibility violations in the introduction, in both themes,
   await page.close();
 });
 
-test("the introduction shows no list of API names after a refused action", async () => {
+test("the introduction shows no list of API names after a rejected action", async () => {
   const page = await introduction.openPage();
   await openTask(page, "Change entry 3");
   await inputMethods.pointer(page, "I do not know");
@@ -136,7 +136,7 @@ test("chapter 3 has one slider, and its log stays in order with many entries", a
   await page.close();
 });
 
-test("chapter 4 says that the value was copied, not the entries", async () => {
+test("chapter 4 of the introduction says that the value was copied, not the log entries", async () => {
   const page = await introduction.openPage("#copy");
   await inputMethods.pointer(page, "Copy");
   await waitUntilIdle(page);

@@ -148,7 +148,7 @@ test("a link to a missing message says that it does not exist", async () => {
   await page.close();
 });
 
-test("no row moves under the pointer while new messages arrive", async () => {
+test("no row of the message list moves under the pointer while new messages arrive", async () => {
   await createTopic("busy", 1);
   let sent = 0;
   const timer = setInterval(() => producer.send("busy", { value: `message ${sent++}` }), 25);
@@ -233,7 +233,7 @@ test("messages are copied to another topic with their keys and headers, and the 
   await page.close();
 });
 
-test("the first message opens with two key presses", async () => {
+test("the first message of a topic can be opened with two key presses", async () => {
   const page = await openPage("/topics/orders");
   await page.getByRole("listbox", { name: "Messages" }).and(page.locator(":focus")).waitFor();
   await page.keyboard.press("ArrowUp");

@@ -6,7 +6,7 @@ import { openConsole } from "./console-under-test.ts";
 
 const { address, kafka, browser, openPage } = await openConsole();
 
-test("the page shows what is in the cluster", async () => {
+test("the console shows the cluster's data", async () => {
   await kafka.admin().topics.create([{ name: "orders", partitions: 3 }]);
   const page = await openPage("/topics");
   await page.getByText("orders").first().waitFor();

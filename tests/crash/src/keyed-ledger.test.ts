@@ -25,28 +25,28 @@ function ledgerWithTwoUnanswered(): KeyedLedger {
   return ledger;
 }
 
-test("the ledger allows OUT_OF_ORDER_SEQUENCE_NUMBER for a retry if a later batch exists, even an empty one", () => {
+test("the crash test's checker allows OUT_OF_ORDER_SEQUENCE_NUMBER for a retry if a later batch exists", () => {
   const ledger = ledgerWithTwoUnanswered();
   ledger.walkedHead(producerId, 480, []);
   ledger.walked([], 0);
   ledger.refusedAsRepeated(repeated);
 });
 
-test("the ledger rejects OUT_OF_ORDER_SEQUENCE_NUMBER for a retry without evidence that the batch was written", () => {
+test("the crash test's checker rejects OUT_OF_ORDER_SEQUENCE_NUMBER for a retry of a batch not known to be written", () => {
   const ledger = ledgerWithTwoUnanswered();
   ledger.walkedHead(otherId, 899, []);
   ledger.walked([], 0);
   assert.throws(() => ledger.refusedAsRepeated(repeated), LedgerError);
 });
 
-test("the ledger rejects OUT_OF_ORDER_SEQUENCE_NUMBER for a retry of a producer's last batch", () => {
+test("the crash test's checker rejects OUT_OF_ORDER_SEQUENCE_NUMBER for a retry of a producer's last batch", () => {
   const ledger = ledgerWithTwoUnanswered();
   ledger.walkedHead(producerId, 478, []);
   ledger.walked([], 0);
   assert.throws(() => ledger.refusedAsRepeated(repeated), LedgerError);
 });
 
-test("the ledger detects a batch header with an unsent sequence, an unknown producer or mismatched records", () => {
+test("the crash test's checker detects a batch with an unsent sequence, an unknown producer or mismatched records", () => {
   const ledger = ledgerWithTwoUnanswered();
   assert.throws(() => ledger.walkedHead(producerId, 481, []), LedgerError);
   assert.throws(() => ledger.walkedHead(1005, 0, []), LedgerError);

@@ -32,7 +32,7 @@ for (const seed of chosen) {
   });
 }
 
-test("every kind of fault occurs in at least one seed", () => {
+test("the simulation injects every kind of fault in at least one seed", () => {
   for (const [kind, count] of met) console.log(`  ${kind.padEnd(24)} ${count}`);
   assert([...met.values()].every((count) => count > 0));
 });

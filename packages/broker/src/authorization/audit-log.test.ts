@@ -76,7 +76,7 @@ test("audit log lines have Apache Kafka's format and name the deciding rule", ()
   ]);
 });
 
-test("a failed check that rejects nothing, and a check for authorized operations, are not in the audit log", () => {
+test("the audit log omits denials that reject no request, and checks for authorized operations", () => {
   const { lines, check } = audited();
   check("shop", "WRITE", orders, "choice");
   check("shop", "WRITE", orders, "description");
@@ -86,7 +86,7 @@ test("a failed check that rejects nothing, and a check for authorized operations
   assert.equal(lines.length, 1);
 });
 
-test("an allowed operation formats no text unless its line is logged", () => {
+test("the authorizer builds no audit log message for an allowed operation unless that log level is enabled", () => {
   const { lines, check } = audited({ writesDebug: false });
   const unread: Resource = {
     type: "TOPIC",

@@ -344,7 +344,7 @@ async function withAuthorizer(body: (node: TestNode, rule: { allows: Authorizer[
 /** These are not authorized, since the client is not authenticated yet. */
 const beforeLogin: ReadonlySet<string> = new Set(["API_VERSIONS", "SASL_HANDSHAKE", "SASL_AUTHENTICATE"]);
 
-test("this suite has a request for every supported API", () => {
+test("the authorization tests include a request for every supported API", () => {
   for (const role of ["broker", "controller"] as const) {
     const served = [...handlersByRole[role].values()].map(({ name }) => name).filter((name) => !beforeLogin.has(name));
     const tried = new Set<string>(requests.map(({ api }) => api));

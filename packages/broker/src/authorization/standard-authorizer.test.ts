@@ -42,7 +42,7 @@ const bugs: Readonly<Record<string, (acl: Acl, requested: AclOperation) => Acl |
 };
 
 for (const [bug, taken] of Object.entries(bugs)) {
-  test(`the recorded decisions detect an authorizer in which ${bug}`, () => {
+  test(`the comparison with Kafka's recorded ACL decisions fails for an authorizer in which ${bug}`, () => {
     const isShown = recorded.some(({ settings, acls, questions, answers: decisions = "" }) =>
       questions.some((question, at) => {
         const changed = acls.flatMap((acl) => taken(acl, question[3]) ?? []);

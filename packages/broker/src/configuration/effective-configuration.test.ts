@@ -195,7 +195,7 @@ test("an invalid broker configuration set through the controller listener breaks
     assert.strictEqual(errors().length, 2);
   }));
 
-test("a valid value that conflicts with other settings is not applied to the logs", () =>
+test("a valid dynamic broker config that conflicts with other settings is not applied to the logs", () =>
   withNode(async (node) => {
     await node.createTopic("t");
     assert.strictEqual(await alter(await node.connect("controller"), thisBroker, "log.roll.ms", "0"), errorCode.NONE);

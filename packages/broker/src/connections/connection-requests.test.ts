@@ -131,7 +131,7 @@ test("requests queued behind a waiting fetch do not pause producers, by count or
   assert.deepStrictEqual([budget.full, budget.bytesHeld], [false, 0]);
 });
 
-test("a connection counts once against queued.max.requests, until its oldest request is parked", () => {
+test("a connection counts once against queued.max.requests, until its oldest request starts to wait for records", () => {
   const budget = new RequestBudget({ requestsMax: 2, bytesMax: 10_000 });
   const [producer, first, second] = [connect({ budget }), connect({ budget }), connect({ budget })];
   producer.receive(apiKey.PRODUCE);
@@ -172,7 +172,7 @@ test("a client that does not read its responses blocks no other client, and resu
   assert.strictEqual(budget.bytesHeld, requestBytes);
 });
 
-test("above the limit on blocked requests, the connections that hold most are closed and producers continue", () => {
+test("above the memory limit for blocked requests, the connections with the most bytes are closed and producers continue", () => {
   const budget = new RequestBudget({ requestsMax: 100, bytesMax: 10_000 });
   const { outstanding } = pool;
   const producer = connect({ budget });

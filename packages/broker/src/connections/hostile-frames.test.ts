@@ -79,7 +79,7 @@ const mutationsPerSample = 6;
 const unregisterBrokerKey = 64;
 
 for (const role of ["broker", "controller"] as const) {
-  test(`golden requests of another cluster and their mutations do not crash the ${role} listener`, () =>
+  test(`recorded requests of another cluster, also corrupted ones, do not crash the ${role} listener`, () =>
     withNode(async ({ connect, createTopic, lines }) => {
       await createTopic("bystander");
       let handled = 0;

@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { PartialRequests } from "./partial-requests.ts";
 
-test("the oldest incomplete requests are dropped until a growing request has room", () => {
+test("when memory for partly received requests runs out, the oldest are dropped until a growing request has room", () => {
   const partial = new PartialRequests({ bytesMax: 100 });
   const refused: string[] = [];
   const owner = (name: string) => ({ refuse: () => void refused.push(name) });

@@ -63,7 +63,7 @@ test("producers are paused at queued.max.requests, and resumed 25% below it", ()
   assert.deepStrictEqual([producer.resumedTimes, budget.full], [1, false]);
 });
 
-test("queued.max.requests may be 1", () => {
+test("the request budget works with queued.max.requests=1", () => {
   const budget = new RequestBudget({ requestsMax: 1, bytesMax: 1000 });
   const connection = new Connection(budget);
   budget.enterQueue();

@@ -62,7 +62,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("go on" as const), amount: fc.integer({ min: 0, max: 20 }) }),
 );
 
-test("each deadline fires at its time, and a removed one does not fire", () => {
+test("each fetch deadline fires at its time, and a removed one does not fire", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
       const clock = new TestClock();
@@ -87,7 +87,7 @@ test("each deadline fires at its time, and a removed one does not fire", () => {
   );
 });
 
-test("deadlines that are added and removed before their time share one timer", () => {
+test("fetch deadlines that are added and removed before they expire share one timer", () => {
   const clock = new TestClock();
   const deadlines = new Deadlines<number>(clock, () => assert.fail("nobody stays for so long"));
   for (let count = 0; count < 1000; count++) {
@@ -98,7 +98,7 @@ test("deadlines that are added and removed before their time share one timer", (
   assert(clock.timersSet <= 3, `${clock.timersSet} timers in a second, for waits of half a second`);
 });
 
-test("an earlier deadline fires on time although a later one was added first", () => {
+test("an earlier fetch deadline fires on time although a later one was added first", () => {
   const clock = new TestClock();
   const notified: string[] = [];
   const deadlines = new Deadlines<string>(clock, (member) => notified.push(`${member} at ${clock.monotonicMs()}`));
@@ -108,7 +108,7 @@ test("an earlier deadline fires on time although a later one was added first", (
   assert.deepEqual(notified, ["early at 1010", "late at 1500"]);
 });
 
-test("a deadline that is added again when it fires waits for its new time", () => {
+test("a fetch deadline that is added again from its callback waits for its new time", () => {
   const clock = new TestClock();
   const notified: string[] = [];
   const deadlines = new Deadlines<string>(clock, (member) => {
@@ -146,7 +146,7 @@ test("expiring all deadlines fires them at once and leaves no timer, also if one
   assert.deepEqual([notified, deadlines.size, clock.timersLeft], [["a", "b", "c"], 0, 0]);
 });
 
-test("a deadline callback that throws does not prevent the others from firing", () => {
+test("a fetch deadline whose callback throws does not prevent the others from firing", () => {
   const clock = new TestClock();
   const { deadlines, notified } = withThrowingCallback(clock);
   for (const member of ["a", "bad", "b"]) deadlines.add(member, 1010);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
 
-test("a consumer gets each record once, also if both the old and the new leader respond", async () => {
+test("after a leader change a consumer gets each record once, also if both the old and the new leader respond", async () => {
   const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles });
   await cluster.settle(async () => {
     await cluster.start();

@@ -77,7 +77,7 @@ async function refusal(work: Promise<void>): Promise<string> {
   return assert.fail("it was let in");
 }
 
-test("only a sidecar web server can forward its user's address", async () => {
+test("the broker accepts a forwarded user address only from a web server of the node itself", async () => {
   const seen = new Set<string>();
   const authorizer: Authorizer = { allows: ({ remoteAddress }) => seen.add(remoteAddress) !== undefined };
   await withLogins(

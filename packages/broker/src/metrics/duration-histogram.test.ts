@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DurationHistogram } from "./duration-histogram.ts";
 
-test("quantiles of durations are accurate to 6%, from microseconds to minutes", () => {
+test("the duration histogram's quantiles are accurate to 6%, from microseconds to minutes", () => {
   for (const unit of [0.001, 0.02, 1, 100, 2000]) {
     const durations = new DurationHistogram();
     for (let step = 1; step <= 1000; step++) durations.add(step * unit);
@@ -16,7 +16,7 @@ test("quantiles of durations are accurate to 6%, from microseconds to minutes", 
   }
 });
 
-test("durations expire after two scrapes that are a minute apart", () => {
+test("the duration histogram drops old samples after two scrapes that are a minute apart", () => {
   const durations = new DurationHistogram();
   durations.add(5000);
   const medianAt = (nowMs: number) => durations.quantiles([0.5], nowMs)[0] ?? -1;

@@ -129,7 +129,7 @@ test("a single broker restarts at once after a power failure", () => {
   });
 });
 
-test("the last leader does not lead again if it returns with an empty disk", () =>
+test("a partition's last leader is not elected again if it returns with an empty disk", () =>
   withRecords(separate, async (cluster, kafka) => {
     const isr = () => [...(cluster.imageOf(1).topics.topic("t")?.partitions.values() ?? [])].map((each) => each.isr);
     // For a moment broker 1 is the only in-sync replica, and the partitions wait for it alone.

@@ -31,7 +31,7 @@ test("a failed fsync of the metadata log stops the node and logs the reason", ()
     { expectFault: true },
   ));
 
-test("a metadata disk that stalls longer than the broker session costs the broker no leadership", () =>
+test("a broker keeps its leaderships while the metadata disk stalls for longer than the broker session", () =>
   withNode(async ({ simulation, node, connect, createTopic, lines }) => {
     await createTopic("orders");
     const { clock } = simulation.world(nodeHost);

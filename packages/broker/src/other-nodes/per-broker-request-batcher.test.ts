@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { PerBrokerRequestBatcher } from "./per-broker-request-batcher.ts";
 
-test("items for one broker are batched while a request is in flight, and brokers do not wait for each other", async () => {
+test("requests to other brokers are batched while one is in flight, and a slow broker delays no other", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("broker");
   const sent: string[] = [];

@@ -69,7 +69,7 @@ function withTopic(before: MetadataImage, name: keyof typeof topicIds): { delta:
   return { delta, image: delta.apply(before.provenance) };
 }
 
-test("waiting for the current metadata images does not include images that arrive later", async () => {
+test("a wait for queued metadata images to be applied does not include images that arrive later", async () => {
   const { settle, store, partitions, replicaDirectories } = await setUp();
   const first = withTopic(emptyImage, "a");
   const second = withTopic(first.image, "b");
@@ -87,7 +87,7 @@ test("waiting for the current metadata images does not include images that arriv
   await settle(store.close());
 });
 
-test("an error after partitions are opened stops the node, rejects waiters and publishes no further image", async () => {
+test("an error while a metadata image is applied stops the node, rejects waiting callers and publishes no further image", async () => {
   const error = new Error("not to be shown");
   const shown: MetadataImage[] = [];
   const { settle, store, partitions, failures } = await setUp((image) => {
@@ -106,7 +106,7 @@ test("an error after partitions are opened stops the node, rejects waiters and p
   await settle(store.close());
 });
 
-test("an error in an image without new partitions reaches both the publisher and the waiters", async () => {
+test("an error in a metadata image without new partitions reaches both the publisher and waiting callers", async () => {
   const error = new Error("not to be shown");
   const { settle, store, partitions, failures } = await setUp(() => {
     throw error;
@@ -117,7 +117,7 @@ test("an error in an image without new partitions reaches both the publisher and
   await settle(store.close());
 });
 
-test("retention of an opened log is held until its image is visible and tables have set their holds", async () => {
+test("retention of a newly opened log waits until its metadata is visible and tables have set their retention holds", async () => {
   const heldFrom = (): number | undefined => partitions.get("a", 0)?.log.heldFrom;
   const whenVisible: (number | undefined)[] = [];
   const { settle, store, partitions } = await setUp((): void => void whenVisible.push(heldFrom()));

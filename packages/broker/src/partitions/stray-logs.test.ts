@@ -23,7 +23,7 @@ test("a log that belongs to no topic is renamed as stray, and its name can be re
     assert(after.includes(stray) && after.includes("late-0"));
   }));
 
-test("the remains of an interrupted creation in another log directory are not used as the replica", () =>
+test("files left by an interrupted partition creation in another log directory are not used as the replica", () =>
   withNode(
     async (running) => {
       const { simulation, restart, createTopic } = running;

@@ -373,7 +373,7 @@ test("each broker saves the schemas before it copies a segment, and waits for th
   });
 });
 
-test("when remote storage is enabled again, each replica writes a fence and then releases its files", async () => {
+test("when tiered storage is enabled again, each replica writes a fence record before it deletes local segments", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     const alter = (set: Record<string, string>) =>

@@ -5,7 +5,7 @@ import { CallContext } from "./callers-in-pages.ts";
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("in browsers, the calling context survives awaits and nested calls, and does not leak to concurrent work", async () => {
+test("in browsers, the AsyncLocalStorage substitute survives awaits and nested calls, and does not leak to concurrent work", async () => {
   const callers = new CallContext<string>();
   const send = async (): Promise<string | undefined> => {
     await turn();
@@ -22,7 +22,7 @@ test("in browsers, the calling context survives awaits and nested calls, and doe
   assert.equal(callers.current, undefined);
 });
 
-test("in browsers, a function that has read the calling context keeps it, and other functions do not get it", async () => {
+test("in browsers, a function that has read the async context keeps it, and other functions do not get it", async () => {
   const callers = new CallContext<string>();
   const result = {
     get done(): boolean {
@@ -44,7 +44,7 @@ test("in browsers, a function that has read the calling context keeps it, and ot
   assert.equal(await send(), undefined);
 });
 
-test("without V8 stack traces, only synchronous calls have a calling context, and nothing throws", async () => {
+test("without V8 stack traces, only synchronous calls have an async context, and nothing throws", async () => {
   const callers = new CallContext<string>();
   const { captureStackTrace } = Error;
   try {

@@ -61,7 +61,7 @@ test("a login rejected by one broker does not affect the others; one rejected by
   await connect();
 });
 
-test("credentials that expire are requested for each login", async () => {
+test("expiring SASL credentials are requested from the application for each login", async () => {
   const simulation = createSimulation({ seed: 1 });
   const sent: string[] = [];
   const broker = new ScriptedBroker(simulation.world("broker"))

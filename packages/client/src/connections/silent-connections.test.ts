@@ -79,7 +79,7 @@ for (const group of [undefined, "readers"]) {
   });
 }
 
-test("reconnects to an unavailable gateway back off, and resume at once when the user is back", async () => {
+test("reconnects to an unavailable gateway back off, and resume at once when the user returns to the page", async () => {
   const simulation = createSimulation({ seed: 1 });
   const eventsMax = 1_000_000;
   const { world, return: comeBack } = watched(simulation.world("page"));

@@ -123,7 +123,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
   }
 
   for (const protocol of ["classic", "consumer"] as const) {
-    test(`ends the loop like \`break\`: the current record is delivered again (${protocol})`, async () => {
+    test(`close() in the consumer's loop acts like break: the current record is delivered again (${protocol})`, async () => {
       const group = await ofItsOwn(`close-inside-${protocol}`);
       const consumer = kafka.consumer({ ...group, protocol });
       const taken: string[] = [];
@@ -139,7 +139,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     });
   }
 
-  test("works at the first record, in a loop over batches, and in a nested loop", async () => {
+  test("close() works at the consumer's first record, in a loop over batches, and in a nested loop", async () => {
     const group = await ofItsOwn("close-nested");
     const outer = kafka.consumer(group);
     const inner = kafka.consumer({ ...options, topics: group.topics });
@@ -154,7 +154,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     assert.equal(await committedOffset(group.group), 1);
   });
 
-  test("if it is not awaited, the current record is still finished", async () => {
+  test("if close() is not awaited in the consumer's loop, the current record is still finished", async () => {
     const group = await ofItsOwn("close-unawaited");
     const consumer = kafka.consumer(group);
     for await (const _ of consumer) void consumer.close();
@@ -162,7 +162,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     assert.equal(await committedOffset(group.group), 1);
   });
 
-  test("called from outside the loop, even by the loop's caller, it waits until the current record is finished", async () => {
+  test("close() from outside the consumer's loop waits until the current record is finished", async () => {
     const group = await ofItsOwn("close-outside");
     const consumer = kafka.consumer(group);
     const isTaken = Promise.withResolvers<void>();

@@ -9,7 +9,7 @@ function connector(name: string, ...workers: readonly string[]): ListedConnector
   return { status: { name, type: "source", connector: { state: "RUNNING" }, tasks } };
 }
 
-test("the workers of each connector are listed, unless there is only one", () => {
+test("the connector table lists each connector's workers, unless there is only one worker", () => {
   const rows = connector("rows", "b:8083", "a:8083", "a:8083");
   const lines = connectorTable([rows, connector("files", "b:8083")], 0).split("\n");
   assert.match(lines[0] ?? "", /TASKS AT$/);
@@ -18,7 +18,7 @@ test("the workers of each connector are listed, unless there is only one", () =>
   assert.doesNotMatch(connectorTable([connector("files", "b:8083")], 0), /8083/);
 });
 
-test("an unknown lag is shown as unknown", () => {
+test("the connector table shows an unknown lag as unknown", () => {
   const unknown = { behind_records: null, behind_bytes: null, behind_ms: null, newest_change_ms: null };
   const shown = (known: object): string =>
     connectorTable([{ ...connector("rows", "a:8083"), progress: { records: 5, skipped: 1, ...unknown, ...known } }], 0);

@@ -95,7 +95,7 @@ test("a tombstone in a query result is shown as a deleted row", async () => {
   assert.equal(json, '{"ID":3,"CITY":null,"__proto__":null,"@deleted":true}\n');
 });
 
-test("a script ends at the first error, which names the file", async () => {
+test("a SQL script stops at the first error, and the error names the file", async () => {
   const file = join(directory, "script.sql");
   writeFileSync(file, Buffer.from("\ufeff-- first; this\r\nCREATE STREAM orders;\r\nWHAT; SHOW STREAMS;", "utf16le"));
   const before = server.requests.length;
@@ -128,7 +128,7 @@ test("a recursive RUN SCRIPT stops at the nesting limit", async () => {
   assert.match(stderr, /itself\.sql was not run: scripts are nested more than 20 deep\.$/);
 });
 
-test("PRINT shows lines as they are", async () => {
+test("the SQL prompt shows the lines of PRINT unchanged", async () => {
   const { output } = await callSql([server.address, "-e", "PRINT orders"]);
   assert.equal(output, 'key: 1, value: {"a":1}\nkey: 2\n');
   const failed = await callSql([server.address, "-e", "PRINT gone"]);

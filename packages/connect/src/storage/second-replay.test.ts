@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Configurations } from "./configurations.ts";
 
-test("a second replay does not repeat earlier deletions and restarts, and keeps the state until it has ended", async () => {
+test("a second replay of Connect's topics repeats no deletion or restart, and keeps the old state until it has ended", async () => {
   const events: string[] = [];
   const configurations: Configurations = new Configurations({
     changed: (name) => events.push(configurations.get(name)?.config.version ?? "deleted"),

@@ -96,7 +96,7 @@ for (const [name, converter] of Object.entries({ plain: plainConverter, bare: js
     }
   });
 
-test("a types header from another topic is ignored", async () => {
+test("a samsa.types header that was written for another topic is ignored", async () => {
   assert.deepEqual(typeTexts(await received(change, plainConverter, "results")), [undefined, undefined]);
 });
 

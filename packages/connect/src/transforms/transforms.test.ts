@@ -72,7 +72,7 @@ for (const [settings, expected] of expectations)
     }
   });
 
-test("an empty cell is not cast to a number or timestamp, and other invalid text is rejected", () => {
+test("Cast and TimestampConverter do not convert an empty string to a number or timestamp, and reject other invalid text", () => {
   const cast = chainOf({ type: "Cast", spec: "id:int64,price:float64" });
   assert.deepEqual(cast(recordOf({ id: "", price: " " }))?.value.value, { id: null, price: null });
   assert.throws(() => cast(recordOf({ id: "12.5" })), /12.5 is not a whole number/);
@@ -103,7 +103,7 @@ test("unwrap replaces null with the column's default only if replace.null.with.d
   });
 });
 
-test("TimestampConverter reads days if only the header says that a field with a schema is a date", () => {
+test("TimestampConverter reads a number as days if only the samsa.types header marks the field as a date", () => {
   const convert = chainOf({ type: "TimestampConverter", field: "day", "target.type": "string", format: "yyyy-MM-dd" });
   const days: Schema = { type: "struct", fields: [{ field: "day", type: "int32", logical: { kind: "date" } }] };
   const record = { ...recordOf(null), value: { schema: days, value: { day: 19_724 } } };

@@ -44,7 +44,7 @@ test("a source writes each record exactly once across worker restarts", async ()
   await second.worker.delete("numbers");
 });
 
-test("a source's status names settings that change the key bytes of rows, also in a new connector", async () => {
+test("a source's status names the settings that change the bytes of its record keys, also for a new connector", async () => {
   const schema = { type: "struct", fields: [{ type: "int32", field: "id" }] } as const;
   const event = { op: "r", source: {}, before: null, after: { id: 1 } };
   const table = source({
@@ -140,7 +140,7 @@ test("a sink's problem remains after a restart of its worker, until a user resta
   await second.worker.delete("lossy");
 });
 
-test("while the schema registry is down no record counts as bad, and all arrive once it answers", async () => {
+test("while the schema registry is down no record counts as bad, and all arrive when it is back", async () => {
   const registry = new FakeRegistry();
   const world = createRealWorld({ logger: silentLogger });
   const port = await registry.listen(world);
@@ -209,7 +209,7 @@ test("connectors and offsets of a standalone worker are taken over unchanged", a
   await kafka.close();
 });
 
-test("a task of an earlier generation is fenced, even if no current task has its id", async () => {
+test("a Connect task of an earlier generation is fenced, even if no current task has its id", async () => {
   const shared = source({
     config: { topic: "string" },
     tasks: (_, tasksMax) => Array.from({ length: tasksMax }, (_, part) => ({ part: String(part) })),

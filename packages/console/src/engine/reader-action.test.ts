@@ -30,7 +30,7 @@ test("invalid actions in the introduction's URL are ignored", () => {
   ]);
 });
 
-test("an idle simulation does not wait for the time of an action in the URL", async () => {
+test("the introduction replays an action from its URL at once if the simulation is idle", async () => {
   const asked = { call: "begin", chapter: "log", seed: 1, untilMs: 0 } as const;
   const session = new Session();
   const { nowMs } = await session.answer({ ...asked, actions: [] });

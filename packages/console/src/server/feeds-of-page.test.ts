@@ -33,7 +33,7 @@ function open(isReadOnly: boolean) {
 
 const nextTurn = () => new Promise(setImmediate);
 
-test("a stopped feed still sends its last state, and a closed feed sends nothing", async () => {
+test("a console subscription that the server ends sends its last state, and one that the page closes sends nothing", async () => {
   const { sent, say, socket } = open(false);
   for (const id of [1, 2]) say({ id, feed: "count", input: {} });
   await nextTurn();
@@ -48,7 +48,7 @@ test("a stopped feed still sends its last state, and a closed feed sends nothing
   socket.emit("close");
 });
 
-test("a read-only console refuses a feed that writes", () => {
+test("a read-only console refuses a live subscription that would write", () => {
   const { sent, say, socket } = open(true);
   say({ id: 1, feed: "count", input: {} });
   assert.equal(sent[0]?.error?.code, "READ_ONLY");

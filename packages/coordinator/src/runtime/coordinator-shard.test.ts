@@ -105,7 +105,7 @@ test("a new coordinator loads uncommitted records and serves requests without wa
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["a"]);
 });
 
-test("a coordinator that needs a committed log serves only read-only reports until all records are committed", async () => {
+test("a coordinator that must wait for its log to be committed serves only read-only requests until then", async () => {
   const coordinator = bed({ needsCommittedLog: true });
   await coordinator.pass();
   coordinator.log.isAlone = true;
@@ -215,7 +215,7 @@ test("a coordinator applies transactional records at their commit marker, both l
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["kept"]);
 });
 
-test("the commit of a transaction marker does not release the responses for later records", async () => {
+test("a coordinator's responses for later records still wait when an earlier transaction marker is committed", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const responses: Response[] = [];

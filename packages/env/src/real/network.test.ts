@@ -417,7 +417,7 @@ test("an exception in a connection's received callback does not block later defe
   assert.equal(stdout, "deferred after a mistake\n", stderr);
 });
 
-test("this Node version supports the fast read path for accepted sockets", async () => {
+test("the running Node version supports reading accepted sockets into a shared buffer", async () => {
   const server = net.createServer({ pauseOnConnect: true });
   await new Promise<void>((resolve) => server.listen(0, host, resolve));
   const address = server.address();

@@ -164,7 +164,7 @@ test("a file range that is not in the page cache is read ahead on the thread poo
   assert(whole.zeroCopyBytes > content.length * 0.9);
 });
 
-test("the end of the last sent range is remembered when the file is reopened", (context) => {
+test("the end of the bytes sent with sendfile is remembered when the file is reopened", (context) => {
   const { path, range } = fileOf(context, "/var/tmp");
   for (const each of [range(100, 5000), range(0, 10)]) each.release();
   assert.equal(sentUpToOf(path), 5100);
@@ -177,7 +177,7 @@ function sentUpToOf(path: string): number {
   return position;
 }
 
-test("a sent file counts as sent to its end if its attribute cannot be read, and other files as unsent", (context) => {
+test("a file used with sendfile counts as sent to its end if its extended attribute is unreadable", (context) => {
   const [sent, unsent] = [fileOf(context), fileOf(context)];
   sent.range(100, 5000).release();
   const program = `const { realFileSystem } = await import(${JSON.stringify(import.meta.resolve("./file-system.ts"))});
@@ -204,7 +204,7 @@ test("a file offers no zero-copy range if its file system lacks extended attribu
   for (const length of [5000, 10]) assert.equal(file.range(0, length, assert.ifError), undefined);
 });
 
-test("a file that another program has truncated fails its range and closes the connection", async (context) => {
+test("sendfile of a file that another program has truncated fails and closes the connection", async (context) => {
   const { path, range, failures } = fileOf(context);
   const { events, write, readAll, closed } = await connected();
   fs.truncateSync(path, 3 * megabyte);
@@ -215,7 +215,7 @@ test("a file that another program has truncated fails its range and closes the c
 });
 
 for (const closer of ["owner", "peer"] as const) {
-  test(`unsent ranges fail once, before closed, when the ${closer} closes the connection`, async (context) => {
+  test(`unsent file ranges fail once, before the closed event, when the ${closer} closes the connection`, async (context) => {
     const { range, failures } = fileOf(context);
     const { connection, peer, events, write, closed } = await connected();
     write(range());
@@ -229,7 +229,7 @@ for (const closer of ["owner", "peer"] as const) {
   });
 }
 
-test("loading the system calls prints no warning, and Node without node:ffi has none", () => {
+test("loading sendfile through node:ffi prints no warning, and a Node without node:ffi works without it", () => {
   const module = JSON.stringify(import.meta.resolve("./system-calls.ts"));
   const program = `console.log(typeof (await import(${module})).systemCalls())`;
   const run = (...flags: string[]): string => {

@@ -8,7 +8,7 @@ import { realThreadPool, ThreadPoolLimiter } from "./thread-pool.ts";
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc") as () => void;
 
-test("tasks wait in arrival order when a thread pool lane is full", () => {
+test("tasks wait in arrival order when their share of the thread pool is in use", () => {
   const lane = new ThreadPoolLimiter(2);
   const begun: number[] = [];
   const leaves: (() => void)[] = [];
@@ -29,7 +29,7 @@ test("tasks wait in arrival order when a thread pool lane is full", () => {
   assert.deepStrictEqual(begun, [0, 1, 2, 3, 4, 5, 6]);
 });
 
-test("a thread pool lane whose queue never empties does not retain started tasks", async () => {
+test("a thread pool limiter whose queue never empties does not retain started tasks", async () => {
   const lane = new ThreadPoolLimiter(1);
   const leaves: (() => void)[] = [];
   const turn = (leave: () => void): void => void leaves.push(leave);
@@ -48,7 +48,7 @@ test("a thread pool lane whose queue never empties does not retain started tasks
   assert.strictEqual(begun?.deref(), undefined);
 });
 
-test("a thread pool lane has at least one slot", () => {
+test("a thread pool limiter allows at least one task", () => {
   let begun = 0;
   new ThreadPoolLimiter(0.25).enter(() => begun++);
   assert.strictEqual(begun, 1);

@@ -438,7 +438,7 @@ test("synchronous calls on the simulated disk match asynchronous ones, including
   assert.throws(() => file.sizeNow(), /is closed/);
 });
 
-test("replace with nameLater reverts to the old content in a power failure until the directory is synced", async () => {
+test("a simulated replace without a directory sync reverts to the old content in a power failure", async () => {
   for (const synced of [false, true]) {
     const { simulation, world, settle } = oneHost();
     await settle(world.files.makeDirectory("/d"));

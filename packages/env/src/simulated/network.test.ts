@@ -113,7 +113,7 @@ test("a simulated connection delivers all bytes in order for any buffer size, wi
   );
 });
 
-test("a simulated connection calls opened first and closed last and once, never synchronously", async () => {
+test("a simulated connection emits opened first and closed last and once, never synchronously", async () => {
   const { server, client, connection, run } = await connected();
   connection.write([Buffer.from("question")], () => client.events.push("sent"));
   assert.deepEqual(client.events, []);
@@ -199,7 +199,7 @@ test("a simulated write waits while the peer does not read, and destroy fails pe
   assert.deepEqual(server.events, ["opened", "received", "closed"]);
 });
 
-test("a simulated connection paused inside received delivers nothing until resume", async () => {
+test("a simulated connection that is paused in its data callback delivers nothing until it resumes", async () => {
   const server = new Recorder();
   server.bufferBytes = 10;
   server.onReceived = (open) => {
@@ -215,7 +215,7 @@ test("a simulated connection paused inside received delivers nothing until resum
   assert.equal(server.bytes.length, 1000);
 });
 
-test("a simulated connection destroyed inside received gets only closed, and unread data resets the peer", async () => {
+test("a simulated connection that is destroyed in its data callback emits only closed, and unread data resets the peer", async () => {
   const server = new Recorder();
   server.bufferBytes = 10;
   server.onReceived = (open) => {

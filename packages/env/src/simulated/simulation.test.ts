@@ -246,7 +246,7 @@ test("a frozen simulated host runs nothing, and runs all due events in order whe
   ]);
 });
 
-test("settle returns a promise's outcome, and fails if the simulation has no more events", async () => {
+test("the simulation's settle() returns a promise's outcome, and fails if no more events are pending", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { files } = simulation.world("host");
   assert.deepEqual(await simulation.settle(files.list("/"), { eventsMax }), []);

@@ -15,7 +15,7 @@ const add = (id: number, sequenceNumber: number): MetadataUpdate => ({
 });
 const metadata = applyUpdates(newMetadata({ ...owner, columns: [], lastColumnId: 0 }), [add(1, 1), add(2, 2)], 2);
 
-test("a snapshot with an old sequence number or id is a conflict", () => {
+test("committing an Iceberg snapshot with an old sequence number or id is a conflict", () => {
   for (const update of [add(9, 0), add(9, 2), add(1, 3)])
     assert.throws(() => applyUpdates(metadata, [update], 3), { problem: "conflict" });
 });

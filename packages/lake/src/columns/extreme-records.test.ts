@@ -49,12 +49,12 @@ test("a value that its column cannot store is in kafka_unfit", () => {
   }
 });
 
-test("a record with many generated field names does not use up the column limit", () => {
+test("a record with many generated field names does not use up the table's column limit", () => {
   const burst = Array.from({ length: 2 * columnsMax }, (_, n) => ofJson(`{"n":1,"user${n}":1}`));
   assert.equal(evolveColumns(initialColumns, burst).columns.length, initialColumns.columns.length + 1);
 });
 
-test("a record with a schema waits for the registry only in a table that has used one", () => {
+test("the table writer waits for an unavailable registry only if the table has used one before", () => {
   const table = { uuid: "u", location: "", topic: "t", topicId: "1", columns: [], lastColumnId: 0, nowMs: 0 };
   const prepareAfter = (record: DecodedRecord) => () => {
     const properties = registryProperties(newMetadata(table), { ...jsonValues, hasRegistry: true }, [record]);

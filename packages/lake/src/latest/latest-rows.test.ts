@@ -159,7 +159,7 @@ test("rows that are replaced during a file merge do not reappear", async () => {
   assert.deepEqual(await stateOf(store), expectedOf(more));
 });
 
-test("the key index recovers from a failed file read after that file is merged away", async () => {
+test("a latest-row table's key index recovers from a failed file read after that file is merged away", async () => {
   const store = new MemoryStore();
   await openTable(store);
   const writer = openWriter(store, 1);

@@ -51,7 +51,7 @@ async function importRow(table: MemoryTable, key: string): Promise<string> {
   return path;
 }
 
-test("merging and widening keep the values of a struct to which an engine has added an unsupported field", async () => {
+test("file merges and type widening keep a struct's values after another engine adds an unsupported field", async () => {
   const table = new MemoryTable({ listedColumns: "address struct<city string>" });
   for (let n = 0; n < 4; n++) await table.send(`{"n":${n},"address":{"city":"Oslo"}}`);
   // Required elements are the default of pyiceberg's lists.
@@ -127,7 +127,7 @@ for (const name of ["kafka_partition", "kafka_timestamp"])
       assert.equal((await table.rows()).length, partition);
     });
 
-test("merging and widening leave an imported file without field ids in the table", async () => {
+test("file merges and type widening skip an imported Parquet file without field ids", async () => {
   const table = new MemoryTable();
   for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
   const path = await importRow(table, "b");
@@ -201,7 +201,7 @@ async function foreignFile(table: MemoryTable, name: string, columns: readonly F
   return { ...file, file_size_in_bytes: bytes.length };
 }
 
-test("merging and widening leave the files whose rows have a column's default value", async () => {
+test("file merges and type widening skip files whose rows rely on a column's default value", async () => {
   const table = new MemoryTable();
   for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
   const earlier = await filePaths(table);
@@ -226,7 +226,7 @@ for (const [fault, column, isMerged] of [
   ["unsigned integers", { name: "k", field_id: 2, type: "INT32", converted_type: "UINT_32", value: 1 }, false],
   ["a narrower type", { name: "k", field_id: 2, type: "INT32", value: 1 }, true],
 ] as const)
-  test(`merging and widening ${isMerged ? "rewrite" : "leave"} another engine's file with ${fault}`, async () => {
+  test(`file merges and type widening ${isMerged ? "rewrite" : "skip"} another engine's file with ${fault}`, async () => {
     const table = new MemoryTable();
     for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
     const file = await foreignFile(table, "foreign", [column]);
@@ -248,7 +248,7 @@ test("a merge keeps a delete file without Iceberg's field ids", async () => {
   assert.ok((await filePaths(table)).includes(file.file_path));
 });
 
-test("a record replaces all rows of its key after an engine has added one", async () => {
+test("in a latest-row table, a record replaces all rows of its key after another engine has added one", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
   // After an upsert with an equality delete, the index also sees both rows.
@@ -301,7 +301,7 @@ test("a table with format version 3 gets no snapshot", async () => {
   await assert.rejects(snapshotChange({ warehouse: table.store.warehouse, random }, metadata, snapshot), /version 3/);
 });
 
-test("a manifest list with the field names of older Java releases has its counts", async () => {
+test("a manifest list with the field names of older Iceberg releases is read with its file and row counts", async () => {
   const counts = { added_data_files_count: 1, existing_data_files_count: 2, deleted_data_files_count: 3 };
   const fields = Object.keys(counts).map((name) => ({ name, type: "int" }));
   const [read] = await readManifestList(

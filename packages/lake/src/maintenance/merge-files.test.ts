@@ -127,7 +127,7 @@ test("columns with types that only other engines write keep their values through
   assert.deepEqual([ofSpark].filter(isRewritable(version.metadata)), [ofSpark]);
 });
 
-test("a data file is merged when the smaller files together reach its size", () => {
+test("a data file is merged only when the smaller files together reach its size", () => {
   const entry = (bytes: number, rows = 1) =>
     ({ data_file: { file_size_in_bytes: bytes, record_count: rows } }) as ManifestEntry;
   const small = Array.from({ length: 16 }, () => entry(1000));

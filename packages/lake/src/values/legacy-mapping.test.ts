@@ -37,13 +37,13 @@ test("a table of the first release maps records to the same rows, also after a m
   assert.deepEqual([await rebuilt.columns(), await rebuilt.rows("kafka_headers")], [columns, rows]);
 });
 
-test("text of nested JSON keeps the numbers that JavaScript would round", async () => {
+test("nested JSON that is stored as text keeps the numbers that JavaScript would round", async () => {
   const table = new MemoryTable({ mapping: 1 });
   await table.send('{"a":[1.50, 1234567890123456.78, 1e400]}');
   assert.deepEqual(await table.rows(), [{ a: "[1.5,1234567890123456.78,1e400]" }]);
 });
 
-test("an unchanged-value placeholder in an envelope stored as text is filled from the previous row", async () => {
+test("Debezium's placeholder for an unchanged value is filled from the previous row, also in an envelope stored as text", async () => {
   const table = new MemoryTable({ mapping: 1, isLatest: true });
   const change = (n: number, text: string) => ({
     key: "k",

@@ -84,7 +84,7 @@ test("an envelope gets its types from Avro and the header, from Connect's JSON s
   }
 });
 
-test("a header that was copied from another topic is ignored, and is not in kafka_headers", async () => {
+test("the table writer ignores a samsa.types header of another topic, and omits it from kafka_headers", async () => {
   const table = new MemoryTable();
   await table.send({ value: '{"day":1}', headers: typesHeader({ topic: "other", value: "struct<day date>" }) });
   assert.deepEqual([await table.columns(), await table.rows("kafka_headers")], [{ day: "long" }, [{ day: 1 }]]);

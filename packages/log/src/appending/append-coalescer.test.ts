@@ -21,7 +21,7 @@ function fixture() {
   return { turns, written, writer, runTurns };
 }
 
-test("each scheduled writer gets its own items, never synchronously", async () => {
+test("the append coalescer gives each partition its own appends, never synchronously", async () => {
   const { turns, written, writer, runTurns } = fixture();
   const a = turns.enter(writer("a"), ["1"]);
   const b = turns.enter(writer("b"), []);
@@ -33,7 +33,7 @@ test("each scheduled writer gets its own items, never synchronously", async () =
   assert.deepStrictEqual(written, ["a: 1 2 4", "b: 3"]);
 });
 
-test("during a write round, items join writers that have not run yet, and new writers join the next round", async () => {
+test("while coalesced appends are written, new ones join partitions that have not been written yet, or the next round", async () => {
   const { turns, written, writer, runTurns } = fixture();
   let b = -1;
   let later = -1;
@@ -51,7 +51,7 @@ test("during a write round, items join writers that have not run yet, and new wr
   assert.deepStrictEqual(written, ["a: 1", "b: 2 3", "a: again 4 5"]);
 });
 
-test("appends that are taken back from a write round are not written", async () => {
+test("appends that are removed from the append coalescer are not written", async () => {
   const { turns, written, writer, runTurns } = fixture();
   const a = turns.enter(writer("a"), ["1"]);
   assert.deepStrictEqual(turns.takeBack(a), ["1"]);
@@ -60,7 +60,7 @@ test("appends that are taken back from a write round are not written", async () 
   assert.deepStrictEqual(written, ["a: 2"]);
 });
 
-test("a writer's exception is thrown after the other writers have run", async () => {
+test("the append coalescer throws one partition's exception after the other partitions were written", async () => {
   const { turns, written, writer, runTurns } = fixture();
   const mistaken = writer("a", () => {
     throw new Error("a mistake");

@@ -95,7 +95,7 @@ test("a clean shutdown truncates the bytes that a failed write left after the lo
   assert.strictEqual((await t.settle(t.world.files.status(logPath)))?.size, sizeInBytes);
 });
 
-test("a failed write rejects all appends of a group larger than the argument limit of a call", async () => {
+test("a failed write rejects all batched appends, also if they are more than a function call can take as arguments", async () => {
   const t = await TestLog.open({ config: { ...smallConfig, segmentBytes: 1 << 30, segmentIndexBytes: 1 << 26 } });
   const one = batchOf({ values: ["x"] });
   await t.append(Buffer.from(one));
@@ -117,7 +117,7 @@ test("a failed write rejects all appends of a group larger than the argument lim
   assert.strictEqual((await t.append(one)).baseOffset, 1);
 });
 
-test("a batch is indexed with the config that applied when its space was reserved", async () => {
+test("a batch is indexed with the log config that applied when it was queued", async () => {
   const config = { ...smallConfig, segmentBytes: 1 << 20, segmentIndexBytes: 48, indexIntervalBytes: 4096 };
   const t = await TestLog.open({ config, isSlow: true });
   const batches = Array.from({ length: 20 }, (_, index) => batchOf({ values: ["v"], timestamp: 1000 + index }));

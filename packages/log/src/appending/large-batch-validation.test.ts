@@ -188,7 +188,7 @@ test("a batch of concatenated gzip members is accepted although the last trailer
   assert.strictEqual(reservedBytesMax, 64 * 1024 * 1024);
 });
 
-test("a validation that is aborted at any pause releases all its memory", () => {
+test("a large batch's validation that is aborted between any two steps releases all its memory", () => {
   const values = Array.from({ length: 20_000 }, (_, index) => `value ${index}`);
   for (const codec of codecs) {
     for (let index = 0; index < 24; index++) {

@@ -455,7 +455,7 @@ class Model {
 }
 
 for (const isSlow of [false, true]) {
-  test(`reads match the model after random appends and compactions${isSlow ? ", on a slow disk" : ""}`, async () => {
+  test(`log reads match a reference model after random appends and compactions${isSlow ? ", on a slow disk" : ""}`, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 1, max: 2 ** 31 }),

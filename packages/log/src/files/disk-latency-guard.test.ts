@@ -53,7 +53,7 @@ test("consecutive slow file calls mark the log directory as slow", () => {
   assert.strictEqual(calls, 7);
 });
 
-test("a larger file call may take longer, and one over the size limit is not made synchronously", () => {
+test("a larger file call may take longer before the disk counts as slow, and one over the size limit is asynchronous", () => {
   const { pace } = paced();
   assert(pace.isQuick(1024 * 1024));
   assert(!pace.isQuick(1024 * 1024 + 1));

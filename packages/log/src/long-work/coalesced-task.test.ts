@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { CoalescedTask } from "./coalesced-task.ts";
 
-test("a sync requested while another is in progress waits for a new sync", async () => {
+test("a file sync that is requested while another is in progress waits for a new sync", async () => {
   const begun: (() => void)[] = [];
   const shared = new CoalescedTask(() => new Promise((resolve) => begun.push(resolve)));
   const served: string[] = [];

@@ -107,7 +107,7 @@ test("zero-copy reads keep the right bytes while segments are rolled, truncated,
   assert(ranges > 100, `only ${ranges} ranges`);
 });
 
-test("small reads, and reads that end above the high watermark, return buffers", async () => {
+test("small reads, and reads that end above the high watermark, are copied into buffers instead of using sendfile", async () => {
   const t = await opened(smallConfig);
   await appendBatches(t, [500, 500, 500, 500]);
   await t.append(batchOf({ values: ["not replicated"] }));
@@ -119,7 +119,7 @@ test("small reads, and reads that end above the high watermark, return buffers",
   assert.equal(await isRange({ upTo: 9 }), false);
 });
 
-test("a power failure while sent batches are truncated leaves at least the batches before them", async () => {
+test("a power failure during the truncation of batches sent with sendfile leaves at least the batches before them", async () => {
   for (let seed = 0; seed < 60; seed++) {
     const t = await opened(smallConfig, { seed });
     await appendBatches(t, [500, 500, 500, 500]);
@@ -134,7 +134,7 @@ test("a power failure while sent batches are truncated leaves at least the batch
   }
 });
 
-test("a truncation of sent batches that fails on a full disk leaves no copy, and succeeds after a restart", async () => {
+test("a truncation of batches sent with sendfile that fails on a full disk leaves no copy, and succeeds after a restart", async () => {
   const t = await opened(smallConfig);
   await appendBatches(t, Array(12).fill(1000));
   const before = await t.values();

@@ -95,7 +95,7 @@ test("a clean shutdown writes Kafka's files, and the next start skips recovery",
   assert.strictEqual((await t.list("/data")).includes(".kafka_cleanshutdown"), false);
 });
 
-test("a clean start that truncates sent batches at a corrupt header does not change their file", async () => {
+test("a clean start that truncates at a corrupt header does not modify bytes that were sent with sendfile", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);

@@ -65,7 +65,7 @@ test("a replica that leaves an ISR below min.insync.replicas joins the ELR, and 
   assert.deepStrictEqual([back.leader, back.isr, back.elr, back.lastKnownElr], [3, [3], [1, 2], []]);
 });
 
-test("without eligible leader replicas the last replica stays in the ISR when it fails", () => {
+test("without eligible leader replicas (ELR), the last replica stays in the ISR when it fails", () => {
   const before = partition({ isr: [1] });
   const after = changed(before, { live: [], targetIsr: [], elr: false });
   assert.deepStrictEqual([after.leader, after.isr, after.elr], [noLeader, [1], []]);

@@ -185,7 +185,7 @@ test("the size in a gzip trailer is used only if it is plausible", () => {
   assert.strictEqual(declaredInflatedBytes(compression.GZIP, Buffer.alloc(10)), undefined);
 });
 
-test("every codec distinguishes output over the limit from malformed data", async () => {
+test("every compression codec distinguishes output over the size limit from malformed data", async () => {
   const bytes = Buffer.alloc(100_000, "abc");
   for (const [name, codec] of codecs) {
     if (codec === compression.NONE) continue;

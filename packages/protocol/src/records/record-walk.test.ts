@@ -149,7 +149,7 @@ test("walkRecords distinguishes malformed or unknown compression from output ove
   assert.strictEqual(walkAfter((b) => void recordBatch.setAttributes(b, 0, 6)).error, "compression");
 });
 
-test("the result of walkRecords does not depend on the previous call", () => {
+test("validating a batch's records does not depend on the previously validated batch", () => {
   walkAfter((b) => void recordBatch.setRecordCount(b, 0, 4));
   const walk = walkRecords(buildRecordBatch({ records: threeRecords }), 0, options);
   assert.deepStrictEqual(

@@ -225,7 +225,7 @@ test("a registry that is not the primary returns the primary's address", async (
   await assert.rejects(register(registry, "a", order("a")), { name: "NotPrimaryError", primary });
 });
 
-test("schemas stored by other registries are parsed only if similar, and a legacy invalid name stays usable", async () => {
+test("schemas stored by other registries are parsed only when a similar one is registered, and invalid names stay usable", async () => {
   const topic = new FakeSchemasTopic();
   const textOf = (id: number) => JSON.stringify({ type: "record", name: `shop-db.Table${id}x`, fields: [] }, null, 1);
   for (let id = 1; id <= 100; id++) {

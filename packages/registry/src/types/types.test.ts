@@ -124,7 +124,7 @@ const cases: readonly (readonly [SchemaSource, string, ...Value[]])[] = [
   [json({ $ref: "#" }), "json as inline", '{"a":{}}', null],
 ];
 
-test("each type of a schema carries its values through the codec in both directions", () => {
+test("values of each schema type round-trip through the registry's codec", () => {
   for (const [source, text, ...values] of cases) {
     assert.equal(printType(firstField(source)).replaceAll(" not null", ""), text, source.schema);
     for (const value of values) assert.deepEqual(roundTrip(source, [value]), [value], source.schema);

@@ -219,7 +219,7 @@ test("metadata dumps and the node's most verbose log contain no secrets", async 
   search.mustNotBeIn("the log", log);
 });
 
-test("the secret search finds a planted secret in plain text, JSON and base64", () => {
+test("the leak detector finds a secret in plain text, JSON and base64", () => {
   for (const [name, secret] of Object.entries(secrets)) {
     const basic = Buffer.from(secret).toString("base64");
     for (const text of [`x${secret}x`, JSON.stringify({ secret }), `Basic ${basic}`])

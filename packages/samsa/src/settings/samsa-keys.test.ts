@@ -75,7 +75,7 @@ test("samsa.tables.place sets samsa.tables.location, and the later source wins u
   assert.equal(await folderOf({ environment, overrides: ["samsa.tables.location=/override"] }), "/override");
 });
 
-test("a folder of tables that no setting names is reported to joining nodes", () => {
+test("a node reports its default tables directory to joining nodes", () => {
   const own = settings({});
   own.delete("samsa.tables.location");
   const { tablesFolder, properties } = nodeConfigOf(checkedProperties(own).config, "host", "/implicit");

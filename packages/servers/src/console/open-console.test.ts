@@ -46,7 +46,7 @@ test("an embedded node serves the console if it is enabled", async (context) => 
       ["orders"],
     );
   });
-  await context.test("the console gets node-local data from the node", async () => {
+  await context.test("the console gets local data, such as segments, from its node", async () => {
     const { partitions } = (await follow(address, "topicLog", { topic: "orders" })) as { partitions: unknown[] };
     const segments = [{ baseOffset: 0, sizeInBytes: 0, largestTimestamp: -1 }];
     assert.equal(partitions.length, 2);
@@ -103,7 +103,7 @@ test("the console process stops when idle, and the next connection restarts it",
   }
 });
 
-test("unreadable segments are reported as an empty list", async () => {
+test("the console shows an empty segment list if the segments are unreadable", async () => {
   const { page, events } = simulatedConsole();
   await page.receive({ kind: "segments", id: 7, topic: "orders" });
   assert.deepEqual(events, [{ kind: "segments", id: 7, partitions: [] }]);

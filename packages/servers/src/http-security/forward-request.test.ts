@@ -32,7 +32,7 @@ async function serve(context: TestContext, make: (response: RequestListener) => 
   return { asked: requested, port: (server.address() as AddressInfo).port };
 }
 
-test("login, address and path reach a server with a trusted certificate, and no other", async (context) => {
+test("a forwarded request's login, address and path are sent only to a server with a trusted certificate", async (context) => {
   const { tls } = (await makeInitialCertificate()).clientOptions;
   assert(tls !== undefined);
   const certificate = new ServerCertificate(certificateTexts(tls));

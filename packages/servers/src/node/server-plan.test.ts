@@ -44,7 +44,7 @@ test("only the console runs by default, and a flag, a port or samsa.servers adds
   assert.equal(shown({ "samsa.registry.port": "-1" }, "registry"), "console 9080");
 });
 
-test("tables are written without a port, and their catalog is only required at a requested port", () => {
+test("tables are written without a catalog port, and the start only needs the catalog if a port was set", () => {
   const tables = { "samsa.tables.location": "lake", "samsa.console.port": "-1" };
   assert.equal(shown({ ...tables, "samsa.tables.port": "-1" }, "tables"), "tables -1");
   assert.equal(shown(tables, "tables"), "tables 8181");
@@ -82,7 +82,7 @@ test("an option of a server sets its key and starts the server", () => {
   assert.throws(() => start.parse(["--files", "a,b"], { from: "user" }), /without a comma/);
 });
 
-test("a server that would send passwords unencrypted at samsa.servers.host stays on loopback unless it is required by name", () => {
+test("a server that would send passwords unencrypted stays on loopback, unless it was requested explicitly", () => {
   const container = {
     listeners: "SASL_PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
     "inter.broker.listener.name": "SASL_PLAINTEXT",

@@ -45,7 +45,7 @@ const linesOf = (path: string): string[] =>
     .trim()
     .split("\n");
 
-test("recorded calls get the same status and fields, and store records with the same keys", async (context) => {
+test("requests recorded from another schema registry get the same status and fields, and store the same keys", async (context) => {
   const topic = new FakeSchemasTopic();
   await using registry = await openTestRegistry(topic);
   const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });

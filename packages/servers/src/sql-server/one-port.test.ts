@@ -77,7 +77,7 @@ test("a stopping SQL server notifies its clients and does not wait for idle conn
   assert.equal(server.engine.running.size, 0);
 });
 
-test("protocol detection handles first bytes that arrive one by one or never", async () => {
+test("the SQL server detects HTTP/1 or HTTP/2 also if the first bytes arrive one by one or never", async () => {
   await using server = await startServer({ firstBytesMs: 20 });
   const { hostname, port } = new URL(server.address);
   const slow = connect({ host: hostname, port: Number(port), noDelay: true });

@@ -103,7 +103,7 @@ test("on a node with SASL, the SQL server requires a login and applies the ACLs 
   });
 });
 
-test("other machines sign in by HTTPS, with the node's certificate", async (context) => {
+test("remote clients log in to the SQL server over HTTPS, with the node's certificate", async (context) => {
   const { settings: certificate, clientOptions } = await makeInitialCertificate();
   const secured = settingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: true });
   const overrides = [...certificate, ...secured, ["samsa.sql.host", "0.0.0.0"]].map((each) => each.join("="));

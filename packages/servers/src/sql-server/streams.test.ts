@@ -57,7 +57,7 @@ test("a table's rows include the key, and deleted rows are sent in formats that 
   assert.deepEqual(lines.split("\n").slice(1), ["[1,5]", "[2,6]", ""]);
 });
 
-test("errors in rows are described on request, in each format", async () => {
+test("the SQL server describes errors in rows on request, in each response format", async () => {
   await using started = await startWithOrders();
   const { server } = started;
   const { engine } = server;

@@ -119,7 +119,7 @@ test("an engine that loads a table gets every acknowledged record, also those of
     assert.equal((await request("GET", `${orders}x`)).body.error.type, "NoSuchTableException");
   }));
 
-test("other query engines can modify a table, but not its set of records", () =>
+test("other query engines can modify an Iceberg table, but cannot change which records it has consumed", () =>
   withTables(async ({ kafka, add, ask: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { IdleRatio, idleIntervalMs } from "./idle-ratio.ts";
 
-test("all scrapes within an interval get the idle ratio of the previous one", (context) => {
+test("all metrics scrapes within an interval get the event loop idle ratio of the previous interval", (context) => {
   context.mock.timers.enable({ apis: ["setInterval"] });
   let utilization = 0.25;
   context.mock.method(performance, "eventLoopUtilization", () => ({ idle: 0, active: 0, utilization }));

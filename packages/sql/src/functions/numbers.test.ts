@@ -11,7 +11,7 @@ function check(table: Readonly<Record<string, string>>): void {
   assert.deepEqual(Object.fromEntries(Object.keys(table).map((expression) => [expression, shown(expression)])), table);
 }
 
-test("numeric functions that remove the sign or digits keep the type of their argument", () => {
+test("numeric functions such as ABS and ROUND keep the type of their argument", () => {
   check({
     "ABS(-5)": "INTEGER: 5",
     "ABS(-2147483648)": "INTEGER: -2147483648",

@@ -13,7 +13,7 @@ test("a statement that would exceed the length limit is rejected before its vari
   assert.throws(() => withVariables(variable.repeat(1_000_000), variables), SqlError);
 });
 
-test("two dollar signs escape a variable, whether it is defined or not", () => {
+test("two dollar signs escape a SQL variable, whether it is defined or not", () => {
   // biome-ignore lint/suspicious/noTemplateCurlyInString: that is how variables are written
   const [text, replaced, plain] = ["$${topic} ${topic} $$ $${b}", "${topic} w $$ ${b}", "${topic} ${topic} $$ ${b}"];
   assert.equal(withVariables(text, new Map([["TOPIC", "w"]])), replaced);

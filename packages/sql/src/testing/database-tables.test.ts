@@ -220,7 +220,7 @@ test("a join with a CDC table repartitions it, because the connector serializes 
   assert.match(queryGraph(query, target, () => {}).builder.describe(), /TOTABLE-\d+-repartition/);
 });
 
-test("the samsa.types header sets units and encodings, also of declared columns, and precise keys stay distinct", async (context) => {
+test("the samsa.types header sets units and encodings of columns, and keys with high precision stay distinct", async (context) => {
   const service = open(context);
   const at = "at timestamp(6) as debezium";
   const header = {

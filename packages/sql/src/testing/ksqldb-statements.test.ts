@@ -37,7 +37,7 @@ test("INSERT without column names expects the key first, wherever it was declare
   assert.deepEqual(await written(text, "t"), ['key {"ID":10}']);
 });
 
-test("INSERT never deletes a row", async () => {
+test("INSERT with only NULL values does not delete a table's row", async () => {
   const table = (format: string) =>
     `CREATE TABLE t (id VARCHAR PRIMARY KEY, v INT) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = '${format}');`;
   assert.deepEqual(await written(`${table("JSON")} INSERT INTO t (id) VALUES ('a');`, "t"), ['a {"V":null}']);

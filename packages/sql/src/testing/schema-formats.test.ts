@@ -242,7 +242,7 @@ test("a SQL test file can use schema registry formats", async () => {
   assert.match((await run("1.00")).failure ?? "", /TOTAL of record 1 of INFERRED is 19\.99/);
 });
 
-test("a NULL that a result's format cannot keep is reported with its path", async (context) => {
+test("a NULL that the output format cannot store is reported with its path", async (context) => {
   const service = open(context);
   await serializerOf(service, "own-value", "AVRO", {
     ...avroRecord({}),

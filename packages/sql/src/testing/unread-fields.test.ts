@@ -101,7 +101,7 @@ test("a table reports DELIMITED keys that differ only beyond milliseconds", asyn
 const change = (after: object): Buffer => json({ before: null, after, op: "c", source: {} });
 const envelope = "FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM'";
 
-test("a database's table without types reports a new key column and a renamed column", async (context) => {
+test("a table over a CDC topic without types reports a new key column and a renamed column", async (context) => {
   const service = await open(context, "TABLE t (id INT PRIMARY KEY, city VARCHAR)", envelope);
   assert.equal(reasonsAfter(service, json({ id: 1 }), change({ id: 1 })), "");
   assert.equal(reasonsAfter(service, json({ id: 1 }), change({ id: 1, city: null, zip: "1" })), "");
@@ -109,7 +109,7 @@ test("a database's table without types reports a new key column and a renamed co
   assert.match(reasonsAfter(service, json({ id: 1, region: "n" }), change({ city: "a" })), /also has region/);
 });
 
-test("a database's stream reports a renamed key column", async (context) => {
+test("a stream over a CDC topic reports a renamed key column", async (context) => {
   const service = await open(context, "STREAM t (id INT KEY, city VARCHAR, __op VARCHAR)", envelope);
   assert.equal(reasonsAfter(service, json({ id: 1 }), change({ id: 1, city: "a", zip: "1" })), "");
   assert.match(reasonsAfter(service, json({ no: 1 }), change({ no: 1, city: "a" })), /key has no field for ID/);

@@ -81,7 +81,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   });
 }
 
-test("a header that a processor adds to one record is not on the next", async () => {
+test("a header that a processor adds to one record is not added to the next record", async () => {
   await createTopics({ marked: 1 });
   await kafka.producer().send("marked", [{ value: "a" }, { value: "b" }]);
   const counts: number[] = [];

@@ -5,7 +5,7 @@ import { decodeOffsetMetadata } from "../formats/index.ts";
 import { ObservedStreamTime } from "../operators/observed-stream-time.ts";
 import { offsetMetadataText } from "./offset-metadata-text.ts";
 
-test("offset metadata includes the times of steps only while they fit, and Kafka Streams' times always", () => {
+test("committed offset metadata has the stream times of steps only while they fit, and always those of Kafka Streams", () => {
   const processorTimesMs = new Map([["emitted", 5]]);
   new ObservedStreamTime({ processorTimesMs }, "counts").observe(7);
   const few = decodeOffsetMetadata(offsetMetadataText({ partitionTimeMs: 9, processorTimesMs }));

@@ -99,7 +99,7 @@ test("input records that were deleted before they were read are skipped", async 
   assert.deepEqual(Object.fromEntries(await countsUntil("gone-out", "c")), { a: 1, c: 1 });
 });
 
-test("transaction markers and aborted records count as processed", async () => {
+test("a streams application commits past transaction markers and aborted records", async () => {
   await createTopics("marked-in", "marked-out");
   await using application = await start("marked", counting("marked-in", "marked-out"));
   const producer = kafka.producer({ transactionalId: "marks" });

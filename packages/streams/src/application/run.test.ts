@@ -345,7 +345,7 @@ test("a changed topology keeps its aggregates and starts once the old version ha
   await expectCounts("grown", { a: 3, b: 1 });
 });
 
-test("a streams group with different co-partition groups is taken over", async () => {
+test("a streams application takes over a group whose stored topology has other co-partition groups", async () => {
   await createTopics("alike", 1);
   const builder = new Builder();
   const rows = builder.table("alike-out", texts);

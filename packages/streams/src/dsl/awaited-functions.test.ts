@@ -96,7 +96,7 @@ test("init, process and timers of a processor are awaited, and may forward and u
   );
 });
 
-test("a rejected init is no StepError, so it cannot be skipped", async () => {
+test("an error in a processor's asynchronous init is not a StepError, so it cannot be skipped", async () => {
   const builder = new Builder(texts);
   builder.stream("in").process(() => ({ init: () => work("no!"), process() {} }));
   await assert.rejects(
@@ -105,7 +105,7 @@ test("a rejected init is no StepError, so it cannot be skipped", async () => {
   );
 });
 
-test("a call that outlives its task cannot change a store", async () => {
+test("an asynchronous call that continues after its task has closed cannot change a store", async () => {
   const builder = new Builder(texts);
   const rows = builder.store("rows", keyValueStore(texts));
   const calls: Promise<void>[] = [];
@@ -125,7 +125,7 @@ test("a call that outlives its task cannot change a store", async () => {
   assert.equal(await testDriver(builder, { continues: driver }).view(rows.view).get("a"), null);
 });
 
-test("a record with its own key can be forwarded from a callback", async () => {
+test("a processor can forward a record with an explicit key from a callback", async () => {
   const builder = new Builder(texts);
   const late: (() => void)[] = [];
   builder

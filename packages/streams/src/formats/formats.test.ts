@@ -204,7 +204,7 @@ test("the changelog header of suppress has version 3", () => {
   assert.deepEqual(formats.suppressBufferHeader, { key: "v", value: Buffer.of(3) });
 });
 
-test("all subscriptions to a foreign key begin with its prefix, those to a longer one do not", () => {
+test("all foreign-key subscriptions to a key begin with its prefix, and those to a longer key do not", () => {
   const prefix = formats.subscriptionKeyPrefix(Buffer.from("f"));
   const begins = (foreignKey: string): boolean =>
     formats

@@ -39,7 +39,7 @@ function graphOf(step: Step, ...topics: string[]) {
 }
 
 for (const [name, step] of Object.entries(steps)) {
-  test(`a ${name} whose generated name has changed its number is detected`, () => {
+  test(`an internal ${name} whose generated name has a new number is detected`, () => {
     const before = graphOf(step, "clicks", "orders");
     assert.deepEqual(renumberedTopics(before, graphOf(step, "clicks", "orders")), []);
     assert.deepEqual(

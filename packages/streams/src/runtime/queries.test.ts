@@ -108,7 +108,7 @@ test("store changes are delivered one by one, and a slow subscriber gets an erro
   assert.deepEqual(await driver.view(view).changes().next(), { value: undefined, done: true }, "who comes too late");
 });
 
-test("a table without a store has no view", () => {
+test("a table without a store cannot be queried", () => {
   const mapped = new Builder().table("in", texts).mapValues((value) => value.length);
   assert.throws(() => mapped.view, isRefused(/stores no rows that could be read: set a store/));
 });

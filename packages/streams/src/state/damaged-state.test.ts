@@ -109,7 +109,7 @@ test("a row that is corrupted while the store is open causes an error, and the n
   assert(readdirSync(directory).includes("0_0-damaged"));
 });
 
-test("state in format 1 opens with all rows and accepts new writes", async (t) => {
+test("a state store in format version 1 opens with all rows and accepts new writes", async (t) => {
   const directory = newDirectory(t);
   cpSync(join(import.meta.dirname, "..", "testdata", "state-format-1"), directory, { recursive: true });
   const model = new Map(Array.from({ length: 300 }, (_, row) => [`key ${row}`, `total ${row}`]));

@@ -8,7 +8,7 @@ import { type Windowed, windowStore } from "./window-store.ts";
 
 const window = (key: string, startMs: number): Windowed<string> => ({ key, startMs, endMs: startMs + 10 });
 
-test("a window is retained until another ends a full retention period later, and each write is reported", () => {
+test("a window store retains a window until another ends a retention period later, and reports each write", () => {
   const definition = windowStore({ key: windowStoreKeyType(text, 10), value: text, sizeMs: 10, retentionMs: 30 });
   const emitted: (string | null)[] = [];
   const store = definition.open({

@@ -23,7 +23,7 @@ function remoteLogOf(copies: readonly Copy[], state: number = segmentState.copie
   return remote;
 }
 
-test("a lost log continues after its last remote segment, with the leader epochs of all segments", () => {
+test("a partition whose local log is lost continues after its last remote segment, with all leader epochs", () => {
   const remote = remoteLogOf([
     [250, 299, { 0: 250 }],
     [300, 399, { 0: 300, 2: 350 }],
@@ -38,7 +38,7 @@ test("a lost log continues after its last remote segment, with the leader epochs
   });
 });
 
-test("a lost log ignores remote segments whose records an unclean election dropped", () => {
+test("a partition whose local log is lost ignores remote segments that an unclean election dropped", () => {
   const remote = remoteLogOf([
     [0, 99, { 0: 0 }],
     [100, 199, { 0: 100 }],
@@ -53,7 +53,7 @@ test("a lost log ignores remote segments whose records an unclean election dropp
   });
 });
 
-test("a lost log keeps the beginning of a remote segment whose end was dropped", () => {
+test("a partition whose local log is lost keeps the beginning of a remote segment whose end was dropped", () => {
   const remote = remoteLogOf([
     [0, 199, { 0: 0, 1: 160 }],
     [150, 179, { 3: 150 }],
@@ -64,7 +64,7 @@ test("a lost log keeps the beginning of a remote segment whose end was dropped",
   ]);
 });
 
-test("a lost log without finished remote segments has no offset to continue from", () => {
+test("a partition whose local log is lost has no offset to continue from without finished remote segments", () => {
   assert.equal(recoveredLogStart(new RemoteLog()), undefined);
   assert.equal(recoveredLogStart(remoteLogOf([[0, 9, { 0: 0 }]], segmentState.copying)), undefined);
 });

@@ -55,7 +55,7 @@ test("extreme and random values survive JSON in every encoding", () => {
   }
 });
 
-test("a conversion between any two scalar types is a misfit, or can be reversed", () => {
+test("a conversion between any two scalar types either reports that the value does not fit, or is reversible", () => {
   const scalars = extremes.filter(({ type }) => !isNested(type) && type.kind !== "json");
   let converted = 0;
   for (const { type: from, values } of scalars) {
@@ -81,7 +81,7 @@ test("a conversion between any two scalar types is a misfit, or can be reversed"
   assert(converted > 3_000);
 });
 
-test("a value that would change is a misfit with its path, original and reason", () => {
+test("a value that a conversion would change is reported with its path, its original and the reason", () => {
   const cases = [
     ['"NaN"', "decimal(10,2)", '"NaN" is not a decimal'],
     ["12.345", "decimal(10,2)", "12.345 has more digits than decimal(10,2)"],
@@ -103,7 +103,7 @@ test("a value that would change is a misfit with its path, original and reason",
   for (const [json, type, message] of cases) assert.equal(read(json, type), message);
 });
 
-test("other exact forms of a value are decoded", () => {
+test("the value decoder accepts alternative lossless representations of a value", () => {
   assert.equal(read("0.10000000000000001", "float64"), 0.1);
   assert.equal(read("1.0e3", "int32"), 1000);
   assert.equal(read("12.3", "float32", "float64"), 12.3);
@@ -115,7 +115,7 @@ test("other exact forms of a value are decoded", () => {
   assert.equal(read("12300", "decimal(3,-2)", "int32"), 12_300);
 });
 
-test("a string gets the record's text, or else the readable form of the value", () => {
+test("decoding to the string type keeps the record's text, or else formats the value", () => {
   assert.equal(read('"NaN"', "decimal(10,2) as text", "string"), "NaN");
   assert.equal(read('"BM4="', "decimal(10,2) as bytes", "string"), "12.30");
   assert.equal(
@@ -139,7 +139,7 @@ test("a union converts to a struct of its branches and back", () => {
   assert(convert(union, parseType("struct<a int32>"))([1, "x"]) instanceof Misfit);
 });
 
-test("mismatch names a member of which no value converts", () => {
+test("findTypeMismatch names a field of which no value can be converted", () => {
   const from = parseType("struct<id int32,items list<struct<ok boolean>>>");
   assert.equal(findTypeMismatch(from, parseType("struct<id string>")), undefined);
   assert.equal(

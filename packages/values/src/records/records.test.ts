@@ -20,7 +20,7 @@ import {
 } from "../index.ts";
 import { extremes } from "../testing/index.ts";
 
-test("the header carries every type and any name, and is valid only in its topic", () => {
+test("the samsa.types header can carry every type and any name, and is valid only in its topic", () => {
   const fields = [...extremes, { name: 'a "b", <2024>', type: parseType("date as text") }];
   const value = { kind: "struct", fields: fields.map(({ name, type }) => ({ name, type })) } as const;
   const header = Buffer.from(printTypesHeader({ topic: "orders", envelope: "debezium", value }));
@@ -31,7 +31,7 @@ test("the header carries every type and any name, and is valid only in its topic
   assert.equal(reader.read(Buffer.from('{"topic":"orders","value":"list<"}'), "orders"), undefined);
 });
 
-test("columns are parsed with SQL's names in any case, and an error names what was expected", () => {
+test("column lists are parsed with SQL type names in any case, and an error names what was expected", () => {
   assert.equal(
     printType(parseColumns("Placed TIMESTAMPTZ, address: STRUCT<city varchar>, n Numeric(5)")),
     "struct<Placed timestamptz(6),address struct<city string>,n decimal(5,0)>",
@@ -40,7 +40,7 @@ test("columns are parsed with SQL's names in any case, and an error names what w
   assert.throws(() => parseType("list<".repeat(1_000)), /nested more than 100 levels/);
 });
 
-test("the header refines the bare fields of a schema, and keeps its encodings", () => {
+test("the samsa.types header adds logical types to a schema's plain fields, and keeps its encodings", () => {
   const schema = parseColumns("unit_price string, total decimal(9,2) as bytes, note string");
   const declared = parseColumns('"unit price" decimal(9,2) as text, total decimal(9,2) as number');
   assert.equal(
@@ -49,7 +49,7 @@ test("the header refines the bare fields of a schema, and keeps its encodings", 
   );
 });
 
-test("source.columns gives types by position, unless a name is a number", () => {
+test("source.columns gives column types by position, unless a column name is a number", () => {
   const source = { columns: "numeric(10,2)|timestamp(3) with time zone[]|point" };
   assert.equal(
     printType(rowTypeOfSourceColumns({ source, after: { a: 1, b: 2, c: 3 } })!),
@@ -58,7 +58,7 @@ test("source.columns gives types by position, unless a name is a number", () => 
   assert.equal(rowTypeOfSourceColumns({ source, after: { a: 1, 2024: 2, c: 3 } }), undefined);
 });
 
-test("a row reader gives the same cells for JSON bytes and objects, and a misfit takes only its cell", () => {
+test("RowReader gives the same cells for JSON bytes and objects, and a value that does not fit affects only its cell", () => {
   const from = parseColumns("id int64, price decimal(9,2) as text, note string, skipped date");
   const to = parseColumns("ID int64, PRICE decimal(9,2), NOTE string, extra string");
   const reader = new RowReader(from, to, { isPlaceholder: placeholderPredicate() });

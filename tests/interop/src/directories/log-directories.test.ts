@@ -172,7 +172,7 @@ test("a replica move reports its progress, is cancelled by naming the current di
 const whereSteady = { skip: brokerUnderTest === "apache-kafka" };
 
 test(
-  "after a stop between the two renames of a move, the future replica becomes the partition's log",
+  "after a stop between the two directory renames of a replica move, the future replica becomes the partition's log",
   whereSteady,
   async () => {
     await createTopics(setup.bootstrap, [{ name: "alone" }]);

@@ -31,7 +31,7 @@ function project(context: TestContext, ...connection: readonly string[]) {
   return { cwd, samsa, start };
 }
 
-test("the certificate of security init is enough for every command, and its ACLs apply", async (context) => {
+test("the client configuration from security init works for every command, and its ACLs apply", async (context) => {
   const bootstrap = ["--bootstrap-server", `127.0.0.1:${port}`];
   const { cwd, samsa, start } = project(context, ...bootstrap, "--command-config", "secure/client.properties");
   await run(process.execPath, [main, "security", "init", "--port", String(port)], { cwd });

@@ -18,7 +18,7 @@ const recordedQuestions = 50;
 const seed = Number(process.env.SAMSA_SEED ?? 1);
 const recorded = join(import.meta.dirname, "../../../../packages/broker/src/authorization/testdata/decisions.jsonl");
 
-test("a million random cases are decided as Apache Kafka's authorizer decides them", async () => {
+test("a million random authorization requests get the same decisions as from Apache Kafka's authorizer", async () => {
   const all = [...randomPermissions(seed, { clusters, questions })];
   const [command, args] = javaClient("Permissions", []);
   const input = all.map((each) => `${JSON.stringify(each)}\n`).join("");

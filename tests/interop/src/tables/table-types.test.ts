@@ -59,7 +59,7 @@ function isReserved(type: Type, cell: unknown): boolean {
 }
 
 for (const format of formats)
-  test(`the extremes of each type in ${format} are equal in both engines, also after a merge`, async () => {
+  test(`extreme values of each type in ${format} are equal in DuckDB and pyiceberg, also after a merge`, async () => {
     const topic = `extremes-${format.toLowerCase()}`;
     await place.topics("create", topic, "--table", "--partitions", "1");
     let subjects = 0;
@@ -184,7 +184,7 @@ const columns: readonly (readonly [string, string, string, string, string?])[] =
   ["bytea[]", "{a}", "{}", "list<binary>"],
 ];
 
-test("a PostgreSQL table with all column types is equal in both engines after inserts, updates, key changes and deletions", async (context) => {
+test("a PostgreSQL table with all column types is equal in DuckDB and pyiceberg after inserts, updates and deletions", async (context) => {
   const server = await PostgresServer.start();
   const sql = server.connect("postgres");
   const worker = await startSamsaWorker(place.setup);

@@ -30,7 +30,7 @@ after(async () => {
   await place?.[Symbol.asyncDispose]();
 });
 
-test("each SELECT has the record that was acknowledged just before it", async () => {
+test("each SELECT on an Iceberg table includes the record that was acknowledged just before it", async () => {
   assert.match(await place.topics("create", "orders", "--table", "--partitions", "3"), /The table orders/);
   const producer = kafka.producer();
   for (let cents = 1; cents <= 20; cents++) {

@@ -19,7 +19,7 @@ async function writeWithBadRecord(topic: string): Promise<void> {
   await scene.kafka.producer().send(topic, records);
 }
 
-test("committing the first record of a batch from several responses commits no other", () =>
+test("committing the first record of a batch from several fetch responses commits no other record", () =>
   scene.play(async () => {
     const topic = "spanning";
     await scene.createTopic(topic, 1);
@@ -97,7 +97,7 @@ test("a forwarded record keeps its repeated headers, except those that were chan
     ]);
   }));
 
-test("requests of a burst with the default options stay below the limit of Azure Event Hubs", () =>
+test("a burst of records with the default options gives requests below the size limit of Azure Event Hubs", () =>
   scene.play(async () => {
     const [topic, partitions] = ["burst", 8];
     await scene.createTopic(topic, 0, { partitions });

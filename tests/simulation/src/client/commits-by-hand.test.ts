@@ -153,7 +153,7 @@ test("offsets committed in `onAssigned` are not read again", () =>
     assert.deepEqual(read, numbers(4, count));
   }));
 
-test("the current batch is committed up to the record that the application names", () =>
+test("a manual commit in a batch commits only up to the record that the application names", () =>
   scene.play(async () => {
     const group = "a batch";
     const consumer = scene.kafka.consumer({ ...options, group });

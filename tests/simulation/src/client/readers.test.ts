@@ -40,7 +40,7 @@ test("OffsetFetch is retried after a stale member epoch", () =>
     await over;
   }));
 
-test("a consumer that retention has overtaken processes its buffered records and resumes at the log start", () =>
+test("a consumer whose position retention has deleted processes its buffered records and resumes at the log start", () =>
   scene.play(async () => {
     await scene.createTopic("kept", 3, { partitions: 2 });
     const consumer = scene.kafka.consumer({ group: "kept", topics: "kept", from: "earliest", value: text });

@@ -10,7 +10,7 @@ import { runCombinationsScenario } from "./combinations-scenario.ts";
 import { LakeCluster } from "./lake-cluster.ts";
 
 for (const seed of chosenSeeds([1, 2, 4, 8])) {
-  test(`seed ${seed}: rows and fetched records equal the committed records`, async () => {
+  test(`seed ${seed}: with random feature combinations, table rows and fetched records equal the committed records`, async () => {
     const { records } = await runCombinationsScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
     assert(records > 30);
   });

@@ -58,7 +58,7 @@ test("a write waits for a transaction that is ending, and later writes stay in o
   assert.deepEqual(reported, ["first NONE", "second NONE"]);
 });
 
-test("writes queue behind a pending verification, and are not verified again once the transaction is open", async () => {
+test("transactional writes queue behind a pending verification, and are not verified again once the transaction is open", async () => {
   const { admission, write, reported, pass } = setUp([errorCode.NONE]);
   write("first", newClient);
   write("second", { ...newClient, isOpen: () => reported.length > 0 });
@@ -77,7 +77,7 @@ test("a write waits for an ending transaction at most for the configured time", 
   assert.deepEqual(reported, ["first CONCURRENT_TRANSACTIONS"]);
 });
 
-test("an old client's records are rejected after the marker of their transaction", async () => {
+test("an old transactional client's records are rejected after the marker that ended their transaction", async () => {
   const isIn = { errorCode: errorCode.NONE, absent: new Map() };
   const markers = [[], [producer.producerId + 1], [producer.producerId]];
   const { write, reported, pass } = setUp([isIn, isIn, isIn], (admission) => {

@@ -201,7 +201,7 @@ test("records that arrive between the read and the response are returned by the 
   assert.deepStrictEqual(client.fetch(), new Map([[1, 4]]));
 });
 
-test("a partition with records above the high watermark stays due, because followers read them", () => {
+test("a fetch session keeps reading a partition with records above the high watermark, because followers need them", () => {
   const client = begun();
   const context = client.request({ offsets: new Map([[1, 0]]) });
   const results = client.read(context);
@@ -210,7 +210,7 @@ test("a partition with records above the high watermark stays due, because follo
   assert.deepStrictEqual(due(client), [1]);
 });
 
-test("a diverging epoch is reported until the client truncates", () => {
+test("a fetch session reports a diverging epoch until the client truncates", () => {
   const client = begun();
   const context = client.request({ offsets: new Map([[1, 0]]) });
   const parted = client.read(context).map((result) => ({ ...result, sendsElsewhere: true }));
@@ -242,7 +242,7 @@ test("a waiter on a fetch session is notified once of its changes", () => {
   assert.deepStrictEqual([notified, session?.changes, over], [2, 3, 0]);
 });
 
-test("a closed session and forgotten partitions leave no watchers", () => {
+test("a closed fetch session and its forgotten partitions leave no listeners on the partitions", () => {
   const client = begun();
   const context = client.request({ offsets: new Map(), forget: [1, 2] });
   client.finish(context, client.read(context));
@@ -255,7 +255,7 @@ test("a closed session and forgotten partitions leave no watchers", () => {
   assert.strictEqual(client.watched, 0, "an answer that comes after its session");
 });
 
-test("a caught-up follower's partition is idle, and becomes due when records arrive", () => {
+test("a fetch session skips a caught-up follower's partition until new records arrive", () => {
   const follower = new Client();
   const first = follower.request({ offsets: new Map([[0, 0]]), replicaId: 2 });
   follower.finish(first, follower.read(first));
@@ -267,7 +267,7 @@ test("a caught-up follower's partition is idle, and becomes due when records arr
   assert.deepStrictEqual(due(follower), [0]);
 });
 
-test("an evicted fetch session leaves no watchers", () => {
+test("an evicted fetch session leaves no listeners on its partitions", () => {
   const client = new Client(1);
   client.fetch({ 0: 0 });
   assert.strictEqual(client.watched, 1);
@@ -336,7 +336,7 @@ function happen(client: Client, event: typeof change extends fc.Arbitrary<infer 
   else changed.setError(event.error);
 }
 
-test("a session that reads only changed partitions returns the same as one that reads all", () => {
+test("a fetch session that reads only changed partitions returns the same as one that reads all", () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(change, fetching), { minLength: 5, maxLength: 60, size: "max" }), (events) => {
       const client = new Client();

@@ -140,12 +140,12 @@ const outcome = (make: Make) =>
     { numRuns: 100 },
   );
 
-test("in random histories of a share partition, no record is lost, delivered too often or locked forever", () => {
+test("in random operations on a share partition, no record is lost, delivered too often or locked forever", () => {
   const { failed, errorInstance, counterexample } = outcome(() => new SharePartition(() => settings, 0));
   assert(!failed, `${errorInstance} ${counterexample}`);
 });
 
-test("the model detects a lock that never expires, a lowered delivery count, and a start offset past an open record", () => {
+test("the share partition's invariant check detects a lock that never expires, a lowered delivery count and a skipped record", () => {
   const caught = (make: Make, message: RegExp) => assert.match(`${outcome(make).errorInstance}`, message);
   class EndlessLocks extends SharePartition {
     override endLocks(): StateBatch[] {

@@ -64,7 +64,7 @@ test("records are acquired in ranges of the requested size on batch boundaries, 
   assert.deepEqual(take(exact, { recordsMax: 7, isExact: true }), ["7-13 ×1"]);
 });
 
-test("a record that always fails is isolated by halving, delivered alone, and archived after five deliveries", () => {
+test("a share group isolates an always failing record in ever smaller batches, and archives it after five deliveries", () => {
   const queue = partition();
   const seen: string[] = [];
   // The member that gets offset 7 fails, with all of its records.
@@ -117,7 +117,7 @@ test("the records of a member that leaves become available to the others", () =>
   assert.deepEqual(take(queue, { member: "ben", recordsMax: 12 }), ["0-9 ×2", "20-29 ×1"]);
 });
 
-test("acknowledgements are applied atomically", () => {
+test("a share partition applies all acknowledgements of a request or none", () => {
   const queue = partition({ mayRenew: false });
   assert.equal(queue.acknowledge("mia", [{ first: 0, last: 0, types: [accept] }], 0), errorCode.INVALID_RECORD_STATE);
   take(queue, { recordsMax: 20 });
@@ -184,7 +184,7 @@ test("records of aborted transactions are archived without a delivery", () => {
   assert.equal(queue.start, 20);
 });
 
-test("archived records are not final until they are in the dead letter topic", () => {
+test("a share group's archived records stay in flight until they are in the dead letter topic", () => {
   const queue = partition({ hasDeadLetters: true, deliveriesMax: 2 });
   assert.deepEqual(take(queue, { recordsMax: 1 }), ["0-9 ×1"]);
   const acknowledged = queue.acknowledge(

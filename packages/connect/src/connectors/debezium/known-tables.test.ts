@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { KnownTables } from "./known-tables.ts";
 
 for (const count of [2, 50_000]) {
-  test(`${count} known tables survive a restart in one record, and are only written when they change`, () => {
+  test(`a database source's list of ${count} captured tables survives a restart, and is only written when it changes`, () => {
     const tables = new Map(Array.from({ length: count }, (_, id) => [`tenant_${id}.orders`, { id }]));
     const first = new KnownTables({ offsetOf: () => undefined }, "shop");
     assert.equal(first.tables, undefined);

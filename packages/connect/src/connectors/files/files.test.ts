@@ -104,13 +104,13 @@ const spreadsheets: Readonly<Record<string, string | Buffer>> = {
 };
 
 for (const [what, content] of Object.entries(spreadsheets))
-  test(`a CSV file ${what}`, async () => {
+  test(`the file source reads a CSV file ${what}`, async () => {
     save("orders.csv", content);
     const { values, refused, keys } = await read({ file: "orders.csv", key: "id" });
     assert.deepEqual([values, refused, keys], [orders, [], ["1", "2"]]);
   });
 
-test("unparsable rows and lines are rejected individually, with the reason", async () => {
+test("the file source rejects unparsable rows and lines individually, with the reason", async () => {
   save("bad.csv", 'id,name\n1,"a" b\n2,c\n3,d,e\n4,f\n');
   const table = await read({ file: "bad.csv" });
   assert.deepEqual(table.values, [
@@ -231,7 +231,7 @@ test("FileStreamSource waits for the end of a line", async () => {
   assert.deepEqual((await read({ file: "buffered.log" }, undefined, {}, fileStreamSource)).values, ["first"]);
 });
 
-test("a pattern that matches no file is reported", async () => {
+test("the file source reports a pattern that matches no file", async () => {
   assert.match((await read({ file: "missing/*.csv" })).problems.join(), /No file matches .*missing/);
 });
 

@@ -72,7 +72,7 @@ test("a source offset round-trips the row count of a transaction, prepared trans
   assert.equal(withGtid("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
 });
 
-test("a column has the right type and encoding in each mode, and TIME is not a time of day", () => {
+test("a MariaDB column has the right type and encoding in each mode, and TIME is not treated as a time of day", () => {
   const expectations = [
     ["decimal(10,2)", "decimal(10,2) as text", "decimal(10,2) as text"],
     ["bigint unsigned", "int64", "decimal(20,0) as text"],

@@ -33,7 +33,7 @@ async function commit(group: string, topic: string, offset: number): Promise<voi
 }
 
 describe("the mirror connector", { concurrency: true }, () => {
-  test("mirrors topics whose names resemble internal ones, and reports a listed topic that it excludes", async () => {
+  test("the mirror copies topics whose names resemble internal ones, and reports a listed topic that it excludes", async () => {
     const topics = ["payments-internal", "audit.internal", "devices.heartbeats", "heartbeats", "orders.replica"];
     for (const topic of topics) await write(topic, topic);
     await clusters.mirror("names", { topics: topics.join() });
@@ -42,7 +42,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     await until(clusters.target.kafka, () => /orders.replica is in topics, and is not copied/.test(traceOf("names")));
   });
 
-  test("mirrors a 2 MB record that the source cluster accepted compressed", async () => {
+  test("the mirror copies a 2 MB record that the source cluster accepted compressed", async () => {
     await write("large", "x".repeat(2_000_000), "small");
     await clusters.mirror("large", { topics: "large" });
     assert.deepEqual(
@@ -51,7 +51,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     );
   });
 
-  test("resumes from an offset without a topic id, and reports records deleted before they were mirrored", async () => {
+  test("the mirror resumes from an offset without a topic id, and reports records deleted before they were copied", async () => {
     await write("kept", "0", "1", "2");
     await write("trimmed", "0", "1", "2", "3");
     await clusters.source.admin().records.delete([{ topic: "trimmed", partition: 0, offset: 3 }]);
@@ -65,7 +65,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     await until(kafka, () => /offsets 1 to 2 of trimmed-0 were deleted/.test(traceOf("resumed")));
   });
 
-  test("stores its start offset with auto.offset.reset=latest, and mirrors all records of a topic created later", async () => {
+  test("the mirror stores its start offset with auto.offset.reset=latest, and copies all records of a topic created later", async () => {
     await write("new-1", "old");
     await clusters.mirror("latest", { topics: "new-.*", "consumer.auto.offset.reset": "latest" });
     const { worker, kafka } = clusters.target;
@@ -79,7 +79,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     assert.deepEqual(await copied("new-1", 1), ["while stopped"]);
   });
 
-  test("propagates a group's offset reset, unless the group has consumed further in the target cluster", async () => {
+  test("the mirror propagates a group's offset reset, unless the group has consumed further in the target cluster", async () => {
     await write("events", ..."0123456789");
     for (const group of ["reset", "moved"]) await commit(group, "events", 8);
     await clusters.mirror("groups", { topics: "events" });
@@ -95,7 +95,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     assert.equal((await groups.offsets("moved"))[0]?.offset, 10);
   });
 
-  test("mirrors all records of a topic that is recreated while the connector runs or is stopped", async () => {
+  test("the mirror copies all records of a topic that is recreated while it runs or is stopped", async () => {
     const { worker, reaches } = clusters.target;
     const recreate = async (values: string): Promise<void> => {
       await clusters.source.admin().topics.delete(["recreated"]);
@@ -114,7 +114,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     await until(clusters.target.kafka, () => /created again.*before offset 3/.test(traceOf("recreated", clusters)));
   });
 
-  test("does not commit group offsets that refer to a deleted target topic", async () => {
+  test("the mirror does not commit group offsets that refer to a deleted target topic", async () => {
     await write("purged", ..."01234");
     await commit("purging", "purged", 4);
     await clusters.mirror("purged", { topics: "purged" });
@@ -123,7 +123,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     await groupReaches("purging", 0);
   });
 
-  test("reports zero lag after a transaction marker, and unknown lag while the source cluster is down", async () => {
+  test("the mirror reports zero lag after a transaction marker, and unknown lag while the source cluster is down", async () => {
     await using own = await openTwoClusters(startNode);
     await own.source.admin().topics.create([{ name: "orders", partitions: 1 }]);
     const producer = own.source.producer({ transactionalId: "orders" });
@@ -138,7 +138,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     assert.equal(worker.counts("lag")[0]?.behindRecords, undefined);
   });
 
-  test("refuses a replication cycle of three clusters, unless no topic would loop", async () => {
+  test("the mirror refuses a replication cycle of three clusters, unless no topic would loop", async () => {
     const nodes = await Promise.all([startNode(), startNode(), startNode()]);
     const workers = await Promise.all(nodes.map(({ bootstrapServers }) => openTestWorker(bootstrapServers)));
     const [first, second, third] = workers;

@@ -29,13 +29,13 @@ async function reported(
   return problems.join();
 }
 
-test("an unwrapped row is reported if its key has other columns than the primary key", async () => {
+test("the PostgreSQL sink warns if an unwrapped row's record key has other columns than the primary key", async () => {
   assert.match(await reported(["id"], { v: 2 }), /lacks the column id of the primary key/);
   assert.match(await reported(["id"], { id: 1, v: 2 }), /lacks the column v of the records' key/);
   assert.match(await reported([], { id: 1 }), /has no primary key/);
 });
 
-test("a row is not reported if its key is the primary key, or is not a struct of its fields", async () => {
+test("the PostgreSQL sink does not warn if the record key is the primary key, or is not a struct of the row's fields", async () => {
   assert.equal(await reported(["id", "v"], { v: 2, id: 1 }), "");
   for (const key of [null, "Oslo", { tenant: 7 }]) assert.equal(await reported(["id"], key), "");
   assert.equal(await reported([], { id: 1 }, { v: 2 }), "");

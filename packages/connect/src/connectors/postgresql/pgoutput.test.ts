@@ -12,7 +12,7 @@ test("pgoutput type, origin and logical messages are ignored, and unknown messag
   for (const type of "SEcAbPKrp") assert.throws(() => read(type), /unknown message/);
 });
 
-test("an unknown tuple type or replica identity throws", () => {
+test("an unknown tuple type or replica identity in a pgoutput message throws", () => {
   assert.deepEqual(read(`D${relationId}K${nullRow}`), { type: "delete", relationId: 7, before: [null] });
   for (const type of "IUD") assert.throws(() => read(`${type}${relationId}X${nullRow}`), /unknown kind of row/);
   assert.throws(() => read(`R${relationId}public\0items\0x\0\0`), /unknown replica identity/);

@@ -47,7 +47,7 @@ test("unchanged TOAST values are listed as missing and are not written", () => {
   });
 });
 
-test("a record value without columns is rejected", () => {
+test("a row sink rejects a record value without columns", () => {
   assert.throws(() => changeOf(record("a", "text")), RecordRefused);
 });
 
@@ -91,7 +91,7 @@ test("numbers with a logical date or time schema are converted to dates and time
   }
 });
 
-test("a decoded key never deletes the row of the same text in quotes", () => {
+test("in a row sink, a decoded JSON key never deletes the row whose key is the same text in quotes", () => {
   const texts = ["Oslo", '"Oslo"', JSON.stringify('"Oslo"')];
   const all = texts.flatMap((text) => {
     const change = rowChangeOf(record(JSON.stringify(text), {}), true);

@@ -191,7 +191,7 @@ for (const [name, settings] of [
     assert.deepEqual(await through({ value: own }, `${topic}-own`), { at: 1_700_000_000_123, tags: { a: "b" } });
   });
 
-test("a union does not affect its sibling fields", async () => {
+test("in the registry converter, a union field does not change how other fields are converted", async () => {
   const fields = [
     { name: "choice", type: ["int", "string"] },
     { name: "price", type: { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 } },

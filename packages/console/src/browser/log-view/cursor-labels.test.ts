@@ -8,7 +8,7 @@ const cursorAt = (name: string, place: number) => ({
   cursor: { id: name, name, offset: place, kind: 1 },
 });
 
-test("cursors that are far apart each get their own label", () => {
+test("in the log view, consumer positions that are far apart each get their own label", () => {
   const labels = labelsOf([cursorAt("mailer", 700), cursorAt("billing", 100)], 900);
   assert.deepEqual(
     labels.map(({ text }) => text),
@@ -17,7 +17,7 @@ test("cursors that are far apart each get their own label", () => {
   assert.ok(labels.every(({ left }) => left >= 0 && left < 900));
 });
 
-test("cursors at the same position share one label, which stays inside the view", () => {
+test("in the log view, consumers at the same position share one label, which stays inside the view", () => {
   const two = labelsOf([cursorAt("billing", 900), cursorAt("mailer", 899)], 900);
   assert.deepEqual(
     two.map(({ text }) => text),
@@ -31,13 +31,13 @@ test("cursors at the same position share one label, which stays inside the view"
   assert.ok((three?.left ?? 900) < 860);
 });
 
-test("a cursor label that overlaps the previous one is merged with it", () => {
+test("in the log view, a consumer's label that overlaps the previous one is merged with it", () => {
   const labels = labelsOf([cursorAt("a", 60), cursorAt("long-name-of-a-group", 200), cursorAt("b", 215)], 400);
   assert.equal(labels.flatMap(({ cursors }) => cursors).length, 3);
   for (const [at, label] of labels.entries()) assert.ok(at === 0 || (labels[at - 1]?.left ?? 0) < label.left);
 });
 
-test("when space is short, cursor labels keep names and drop notes", () => {
+test("when the log view is narrow, consumers' labels keep their names and drop their notes", () => {
   const noted = (name: string, place: number) => ({
     place,
     cursor: { ...cursorAt(name, place).cursor, note: "1,000,000 behind" },

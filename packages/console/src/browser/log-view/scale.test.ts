@@ -5,7 +5,7 @@ import { firstOffset, offsetAt, offsetToX, pixelsPerRecord, type Scale, spanOf }
 
 const whole: Scale = { span: 100, width: 500, align: "end" };
 
-test("right-aligned logs draw the same lag at the same x position", () => {
+test("in the log view, right-aligned logs draw the same lag at the same x position", () => {
   const far = { start: 1_000_000, end: 1_000_010 };
   const long = { start: 0, end: 100 };
   assert.equal(offsetToX(far.end, whole, far), 500);
@@ -14,14 +14,14 @@ test("right-aligned logs draw the same lag at the same x position", () => {
   assert.equal(offsetToX(long.start, whole, long), 0);
 });
 
-test("a left-aligned log scrolls only when the view is full", () => {
+test("in the log view, a left-aligned log scrolls only when the view is full", () => {
   const scale: Scale = { span: 10, width: 100, align: "start" };
   assert.equal(firstOffset(scale, { start: 3, end: 8 }), 3);
   assert.equal(offsetToX(3, scale, { start: 3, end: 8 }), 0);
   assert.equal(offsetToX(8, scale, { start: 0, end: 12 }), 60);
 });
 
-test("an x position maps to the offset of the record drawn there", () => {
+test("in the log view, an x position maps to the offset of the record drawn there", () => {
   const log = { start: 40, end: 60 };
   for (const offset of [40, 41, 59]) {
     const middle = offsetToX(offset, whole, log) + pixelsPerRecord(whole) / 2;
@@ -31,7 +31,7 @@ test("an x position maps to the offset of the record drawn there", () => {
   assert.equal(offsetAt(501, whole, log), undefined);
 });
 
-test("the scale for several logs fits the longest one", () => {
+test("the log view's scale for several logs fits the longest one", () => {
   assert.equal(spanOf([]), 1);
   assert.equal(
     spanOf([

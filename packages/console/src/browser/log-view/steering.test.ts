@@ -15,7 +15,7 @@ function press(...keys: string[]): (string | number)[] {
   return pointed === undefined ? [] : [pointed.log.id, pointed.offset];
 }
 
-test("arrow keys move along a log and stop at its ends", () => {
+test("arrow keys move the log view's selection along a log and stop at its ends", () => {
   assert.deepEqual(press("ArrowLeft"), ["a", 99]);
   assert.deepEqual(press("ArrowLeft", "ArrowLeft"), ["a", 97]);
   assert.deepEqual(press("ArrowLeft", "+ArrowLeft", "ArrowRight"), ["a", 81]);
@@ -24,7 +24,7 @@ test("arrow keys move along a log and stop at its ends", () => {
   assert.deepEqual(press("x"), []);
 });
 
-test("moving to the next log keeps the distance from the end, and skips empty logs", () => {
+test("moving the log view's selection to the next log keeps the distance from the end, and skips empty logs", () => {
   assert.deepEqual(press("ArrowDown", "ArrowLeft", "ArrowDown"), ["b", 1007]);
   assert.deepEqual(press("ArrowDown", "Home", "ArrowDown"), ["b", 1000]);
   assert.deepEqual(press("ArrowDown", "ArrowDown", "ArrowDown", "ArrowUp"), ["a", 99]);

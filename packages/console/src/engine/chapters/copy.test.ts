@@ -7,7 +7,7 @@ import { copyChapter } from "./copy.ts";
 const play = (...actions: readonly PlayedAction[]) => playChapter(copyChapter, actions);
 const copied: readonly PlayedAction[] = [["copy"], ["append", "+3"], ["append", "×2"]];
 
-test("copy chapter: the copy shows its state and its next offset", async () => {
+test("copy chapter: the figure shows the copied state and the next offset to apply", async () => {
   const { frames, last } = await play(...copied);
   assert.deepEqual(last.state.copy, { value: 24, next: 6 });
   assert.deepEqual(last.state.new, { value: 24, next: 6 });
@@ -38,7 +38,7 @@ test("copy chapter: resuming one offset too early applies a record twice", async
   assert.deepEqual(last.done, ["copy", "append", "early"]);
 });
 
-test("copy chapter: an impossible action is explained, and a new copy starts from scratch", async () => {
+test("copy chapter: an action that is not possible shows the reason, and a new copy starts from scratch", async () => {
   const { last } = await play(["replay", "0"]);
   assert.match(last.explanation?.text ?? "", /Copy the old system’s V first/);
   const { last: empty } = await play(["copy"], ["replay", "0"]);

@@ -58,7 +58,7 @@ test("groups chapter: a frozen member that resumes processes a record twice, and
   assert.deepEqual(last.done, ["freeze"]);
 });
 
-test("groups chapter: an impossible action is explained", async () => {
+test("groups chapter: an action that is not possible shows the reason", async () => {
   const { last } = await play(["revive"]);
   assert.equal(last.explanation?.text, "Ada is here.");
 });

@@ -52,7 +52,7 @@ test("log chapter: the same commands in another order give another value", async
   assert.deepEqual(words(last, "copy-1"), ["once", "upon", "a", "×3", "+2"]);
 });
 
-test("log chapter: truncated commands are appended again before they are swapped", async () => {
+test("log chapter: commands lost in a truncation are appended again before the user swaps their order", async () => {
   const { last } = await play(
     ["append", "time"],
     ["append", "+2"],

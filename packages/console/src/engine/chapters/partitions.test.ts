@@ -45,7 +45,7 @@ test("partitions chapter: a write during a read is applied after that read", asy
   assert.deepEqual(last?.done, ["order", "same"]);
 });
 
-test("partitions chapter: adding a partition too early restores two partitions for the second task", async () => {
+test("partitions chapter: if the user adds a partition too early, the second exercise starts with two partitions again", async () => {
   const { last } = await play(["grow"], ["switch", "hall"], ["switch", "hall"], ["read"], ["read", "two"]);
   assert.deepEqual(words(last), ["bed on, bed off, desk on", "hall on, kitchen on"]);
   assert.deepEqual(last.outcomes, { order: "right" });

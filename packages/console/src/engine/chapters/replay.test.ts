@@ -8,7 +8,7 @@ import { replayChapter } from "./replay.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(replayChapter, actions);
 
-test("replay chapter: every earlier value can still be shown", async () => {
+test("replay chapter: the value at every earlier offset can still be shown", async () => {
   const { last } = await play(["look", "3"], ["look", "4"]);
   assert.deepEqual(last.state.ada, [0, 5, 10, 7, 28, 20, 21, 42, 40]);
   assert.equal(last.state.lookedAt, 4);
@@ -40,7 +40,7 @@ test("replay chapter: reading the clock makes consumers diverge", async () => {
   assert.deepEqual(last.done, ["second", "clock"]);
 });
 
-test("replay chapter: an impossible action is explained", async () => {
+test("replay chapter: an action that is not possible shows the reason", async () => {
   const { last } = await play(["append", "+luck"]);
   assert.match(last.explanation?.text ?? "", /Let Ben read the log first/);
   const { last: far } = await play(["look", "99"]);

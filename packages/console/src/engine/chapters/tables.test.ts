@@ -74,7 +74,7 @@ test("tables chapter: lost tables are rebuilt, including the events in the meant
   assert.deepEqual(last.done, ["lose", "move"]);
 });
 
-test("tables chapter: an impossible action is explained", async () => {
+test("tables chapter: an action that is not possible shows the reason", async () => {
   assert.equal((await play(["start"])).last.explanation?.text, "The application is running. Let it crash first.");
   const { last } = await play(["move", "Ada kitchen"]);
   assert.equal(last.explanation?.text, "Ada is in the kitchen already. Choose another room.");

@@ -123,7 +123,7 @@ test("a share group is shown with its lag, members and record states", async () 
   assert.equal((await readGroupLags.handle(context, { groups: ["jobs"] }))[0]?.lag, 0);
 });
 
-test("groups that have lag and no members, or are far behind, are found", async () => {
+test("the console finds groups that have lag and no members, or are far behind", async () => {
   const { late, known, total, missing } = await findLateGroups.handle(running.context, {});
   const [billing, ...others] = late;
   assert.deepEqual([billing?.name, billing?.lag, billing?.hasMembers], ["billing", 10, false]);

@@ -22,7 +22,7 @@ async function find(key: string): Promise<RecordDto | null | undefined> {
   return last?.found;
 }
 
-test("the newest record with the key is found", async () => {
+test("the console's search by key finds the newest record with that key", async () => {
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 3000; index++) producer.send("keyed", { key: `${index % 100}`, value: `${index}` });
   await producer.flush();
@@ -34,7 +34,7 @@ test("the newest record with the key is found", async () => {
   assert.equal(await find("missing"), null);
 });
 
-test("a key written by another partitioner is found in other partitions, by timestamp", async () => {
+test("the console's search by key finds a key that another partitioner wrote to other partitions", async () => {
   const producer = running.context.kafka.producer();
   const key = "moved";
   const own = partitionOfKey(Buffer.from(key), 4);

@@ -27,7 +27,7 @@ before(async () => {
 
 after(() => running?.[Symbol.asyncDispose]());
 
-test("the topic log feed has the start and end offsets and the offsets of groups", async () => {
+test("a topic page's live data has the start and end offsets and the offsets of groups", async () => {
   const { admin } = running.context;
   await admin.records.delete([{ topic: "orders", partition: 0, offset: 5 }]);
   await admin.groups.alterOffsets("billing", [
@@ -55,13 +55,13 @@ test("the topic log feed has the start and end offsets and the offsets of groups
   ]);
 });
 
-test("the topic log feed includes share groups", async () => {
+test("a topic page's live data includes share groups", async () => {
   const isThere = ({ groups }: { readonly groups: { readonly readers: number } }) => groups.readers === 1;
   const states = await followFeed(topicLog, running.context, { topic: "queued" }, isThere);
   assert.deepEqual(states.at(-1)?.groups.readers, 1);
 });
 
-test("the topic log feed finds a thousand groups with few requests", async () => {
+test("a topic page's live data covers a thousand groups with few requests", async () => {
   const { kafka, admin } = running.context;
   const count = 1000;
   for (let first = 0; first < count; first += 100)
@@ -89,7 +89,7 @@ test("while no broker responds, the page keeps its data and gets the reason", as
   assert.equal(states.at(-1)?.partitions.length, 1);
 });
 
-test("the topic log feed of a missing topic fails at once", async () => {
+test("a topic page's live data fails at once for a missing topic", async () => {
   await assert.rejects(followFeed(topicLog, running.context, { topic: "missing" }), {
     code: "UNKNOWN_TOPIC_OR_PARTITION",
   });
@@ -110,7 +110,7 @@ test("the offsets of all partitions can be looked up for a past time", async () 
   );
 });
 
-test("the topic log feed of a tiered topic distinguishes local and remote offsets", async () => {
+test("a tiered topic page's live data distinguishes local and remote offsets", async () => {
   const folder = mkdtempSync(join(tmpdir(), "samsa-console-"));
   const properties = {
     "remote.log.storage.system.enable": "true",

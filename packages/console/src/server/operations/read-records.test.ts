@@ -141,7 +141,7 @@ test("an empty topic gives an empty page, and a missing topic fails at once", as
   await assert.rejects(findPositions.handle(running.context, { topic: "missing", at: "end" }));
 });
 
-test("a position is found by time and by offset, within the log", async () => {
+test("the console finds a position in a topic by time and by offset, within the log's bounds", async () => {
   const find = (at: { time: number } | { offset: number }) =>
     findPositions.handle(running.context, { topic: "orders", partitions: [0], at });
   // Partition 0 has the values 0, 3, 6 …, each with the timestamp 1000 plus its value.

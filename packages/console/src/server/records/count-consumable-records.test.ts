@@ -7,7 +7,7 @@ import { FakePartition, FakeReader } from "../testing/fake-log.ts";
 import { arbitraryLogEvent } from "../testing/log-steps.ts";
 import { countRecordsBetween } from "./count-consumable-records.ts";
 
-test("the true lag counts only readable records, and says when the count is an upper bound", async () => {
+test("the console's exact lag counts only readable records, and says when the count is an upper bound", async () => {
   const offset = fc.nat(80);
   const log = fc.array(arbitraryLogEvent, { maxLength: 15, size: "max" });
   await fc.assert(
@@ -36,7 +36,7 @@ test("the true lag counts only readable records, and says when the count is an u
   );
 });
 
-test("beyond its read limit, the true lag estimates the rest from offsets", async () => {
+test("beyond its read limit, the console's exact lag estimates the rest from offsets", async () => {
   const batch = { producerId: 0, compression: compression.NONE, leavesHeader: false };
   const compacted = { ...batch, records: [0, 1, 2, 3].map((timestamp) => ({ timestamp, isCompacted: timestamp > 0 })) };
   const partition = new FakePartition(0, [compacted, compacted, compacted]);

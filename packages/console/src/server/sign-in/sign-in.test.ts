@@ -49,7 +49,7 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
   const address = node.consoleAddress ?? assert.fail("there is a page");
   const [admin, anna, ben] = [new CurrentUser(address), new CurrentUser(address), new CurrentUser(address)];
 
-  await context.test("nothing is visible before signing in", async () => {
+  await context.test("the console shows nothing before the user signs in", async () => {
     assert.equal((await anna.ask("listTopics")).error.code, "NOT_SIGNED_IN");
     assert.equal((await fetch(`${address}/record/orders/0/0/value`)).status, 401);
     assert.equal((await fetch(`${address}/topics`)).status, 200, "the page itself is no secret");

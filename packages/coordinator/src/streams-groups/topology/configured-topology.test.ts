@@ -83,7 +83,7 @@ test("a partition count that the application sets for an internal topic is kept"
   assert.deepEqual(configured({ a: 3 }, ...parts), { r: 7, s: 7 });
 });
 
-test("up to three missing source topics are named in the status", () => {
+test("a streams group's status names up to three missing source topics", () => {
   const detail = "Source topics a, b, c and 1 additional topics are missing.";
   assert.equal(configured({}, { reads: ["d", "c", "b", "a"] }), detail);
 });

@@ -115,7 +115,7 @@ test("ACLs control what users see and do, and a query stops only when its author
   assert.deepEqual([...(await queriesOf(server)).keys()], ["by-anna"]);
 });
 
-test("a schema id in a statement or a record needs the permission for a subject of that schema", async () => {
+test("a SQL user needs permission on a subject of a schema to use its id in a statement or a record", async () => {
   const cleo = authenticate("cleo");
   const schema = { type: "record", name: "Salary", fields: [{ name: "bonus", type: "int" }] };
   const value = await new Registry({ url }).avro("salaries-value", schema);

@@ -102,7 +102,7 @@ const overTables = ["COUNT(*)", "COUNT(v)", "SUM(v)", "AVG(v)", "STDDEV_SAMP(v)"
 const onlyOverStreams = ["MAX(v)", "COLLECT_SET(v)", "TOPK(v, 2)", "TOPKDISTINCT(v, 2)", "LATEST_BY_OFFSET(v)"];
 const numbers = fc.array(fc.option(fc.integer({ min: -20, max: 20 })), { maxLength: 8 });
 
-test("undoing a row restores the previous result of an aggregate function", () => {
+test("subtracting a row from an aggregate function restores its previous result", () => {
   const calls = [...overTables, "COLLECT_LIST(v)", "HISTOGRAM(CAST(v AS STRING))"].map((text) =>
     aggregateCall(text, "v INT"),
   );

@@ -199,7 +199,7 @@ for (const guarantee of ["exactly_once_v2", "at_least_once"])
     assert.equal(count, 205);
   });
 
-test("a table has its old rows when it is joined with a stream over the same topic that starts at the end", async () => {
+test("a table has all its earlier rows when it is joined with a stream over the same topic that starts at latest", async () => {
   await kafka.admin().topics.create([{ name: "staff", partitions: 1 }]);
   await service.run`CREATE TABLE staff (id INT PRIMARY KEY, name STRING) WITH (KAFKA_TOPIC = 'staff', FORMAT = 'JSON');
     CREATE STREAM hires (id INT KEY, boss INT, name STRING) WITH (KAFKA_TOPIC = 'staff', FORMAT = 'JSON');
@@ -209,7 +209,7 @@ test("a table has its old rows when it is joined with a stream over the same top
   assert.deepEqual(await db.one`SELECT name, head FROM led EMIT CHANGES;`, { NAME: "Bob", HEAD: "Ada" });
 });
 
-test("a stream waits for a table's row that is behind an open transaction", async () => {
+test("a stream-table join waits for a table row that is behind an open transaction", async () => {
   await kafka.admin().topics.create(["stock", "sales"].map((name) => ({ name, partitions: 1 })));
   await db.run`CREATE TABLE stock (id INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC = 'stock', FORMAT = 'JSON', ENVELOPE = 'UNWRAPPED');
     CREATE STREAM sales (id INT KEY, amount INT) WITH (KAFKA_TOPIC = 'sales', FORMAT = 'JSON');
@@ -244,7 +244,7 @@ for (const format of ["AVRO", "JSON_SR"]) {
   });
 }
 
-test("on a server without a function, the queries that depend on a statement with it fail", async () => {
+test("on a SQL server without a user-defined function, the queries that depend on it fail", async () => {
   const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "replaced" };
   {
     await using first = await openSql({ ...options, functions: [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")] });

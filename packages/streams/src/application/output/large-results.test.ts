@@ -31,7 +31,7 @@ async function runUntilDone(
   return warnings;
 }
 
-test("the results of a timer arrive, even if they exceed the producer's memory", async () => {
+test("records that a timer forwards are all written, even if they exceed the producer's memory", async () => {
   const builder = new Builder({ key: text, value: bytes });
   builder
     .stream("timer-in")

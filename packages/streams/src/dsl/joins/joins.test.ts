@@ -262,7 +262,7 @@ test("a custom processor can read a global table without merging sub-topologies"
   assert.match(builder.describe(), /Sub-topology: 0 for global store.*Sub-topology: 2\n/s);
 });
 
-test("a foreign-key subscription to a windowed key goes to the partition of the key without its window", () => {
+test("a foreign-key join's subscription to a windowed key goes to the partition of the key without its window", () => {
   const builder = new Builder();
   const visits = builder.stream("visits", texts).groupByKey();
   const counts = visits.window(tumbling({ sizeMs: 10, graceMs: 0 })).count();

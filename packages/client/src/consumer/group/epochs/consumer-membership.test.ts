@@ -65,7 +65,7 @@ for (const [condition, isSent, expected] of [
   ["whose join has no response yet sends a leave", true, [0, -1]],
   ["whose join is not sent yet sends no leave", false, []],
 ] as const)
-  test(`a closing member ${condition}`, async () => {
+  test(`a closing consumer group member ${condition}`, async () => {
     const epochs: number[] = [];
     const joining = Promise.withResolvers<void>();
     const cluster = {

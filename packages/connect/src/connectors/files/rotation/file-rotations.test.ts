@@ -171,7 +171,7 @@ test("a running file source finishes a deleted file and reads lines appended to 
   assert.deepEqual(folder.values, ["one", "two", "three", "four", "five"]);
 });
 
-test("a replaced file with the same tail is read again, and a longer copy resumes at the offset", async () => {
+test("the file source reads a replaced file with the same last bytes again, and resumes in a longer copy at its offset", async () => {
   const last = "x".repeat(70);
   for (const isStopped of [false, true]) {
     for (const isInPlace of [false, true]) {
@@ -264,7 +264,7 @@ test("stopping the source before it finishes a replaced file is reported as data
   assert.match(folder.problem, /stopped while it read the rest/);
 });
 
-test("copytruncate is reported if its copy is shorter than what was read, or if nothing was read", async () => {
+test("the file source reports a copytruncate rotation if the copy is shorter than what was read, or if nothing was read", async () => {
   for (const [first, expected] of [
     ["one\ntwo\n", /no copy has all 8 bytes/],
     ["", /lines of app\.log\.1 are missing/],
@@ -293,7 +293,7 @@ test("after a restart, the file source follows two rotations to names such as ap
   assert.deepEqual([folder.values, folder.problem], [["one", "two", "three", "four"], ""]);
 });
 
-test("renaming a file so that it belongs to another task is reported", async () => {
+test("the file source reports a file that is renamed so that it belongs to another task", async () => {
   await using folder = new Folder("*.txt", { tasks: 2 });
   const [first = {}] = splitIntoTasks(2);
   const other = ["b.txt", "c.txt", "d.txt", "e.txt"].find(
@@ -316,7 +316,7 @@ test("a large file that is overwritten by a longer one with the same tail is rea
   assert(folder.values.includes("99"));
 });
 
-test("an unterminated last line of a log that never grows is read after five minutes", async () => {
+test("the file source reads an unterminated last line after five minutes without a change", async () => {
   await using folder = new Folder("old.log");
   folder.write("old.log", "one\ntwo");
   await folder.poll();
@@ -324,7 +324,7 @@ test("an unterminated last line of a log that never grows is read after five min
   assert.deepEqual(folder.values, ["one", "two"]);
 });
 
-test("a line stays one record if its writer pauses in the middle, in a log or a growing file", async () => {
+test("the file source keeps a line as one record if its writer pauses in the middle of it", async () => {
   const cases = [
     ["app.log", "", "price=12", "99.50\n", "price=1299.50"],
     ["out.txt", "\n", "price=12", "99.50\n", "price=1299.50"],
@@ -344,7 +344,7 @@ test("a line stays one record if its writer pauses in the middle, in a log or a 
   }
 });
 
-test("appending to an unterminated line that was already read is reported", async () => {
+test("the file source reports text that is appended to an unterminated line that it has already read", async () => {
   await using folder = new Folder("app.log", { lastLine: "read" });
   for (const text of ["one", "\ntw", "o\n"]) {
     assert.equal(folder.problem, "");

@@ -34,7 +34,7 @@ test("changes of a keyless table are emitted after its snapshot rows, unless the
   assert.deepEqual(loading.unfinished, []);
 });
 
-test("later changes of a table with a redefined key follow its truncate record and its rows", () => {
+test("after a primary key is redefined, a table's later changes come after its truncate record and its new snapshot", () => {
   const loading = new TablesInSnapshot(["public.items"]);
   loading.markRekeyed(keyed);
   loading.claim([keyed]);

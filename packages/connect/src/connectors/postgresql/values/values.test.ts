@@ -106,7 +106,7 @@ test("the defaults of samsa connect add produce human-readable values", () => {
   assert.equal(read("bytea", "\\xdeadbeef", readable), "deadbeef");
 });
 
-test("columns of unsupported types are omitted", () => {
+test("the PostgreSQL source omits columns of unsupported types", () => {
   assert.equal(codecOfType(type("polygon"), -1, debezium), undefined);
   assert.equal(codecOfType(type("polygon[]"), -1, debezium), undefined);
 });

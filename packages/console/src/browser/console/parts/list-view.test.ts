@@ -10,7 +10,7 @@ test("a list filter matches only if all words occur, in any order and case", () 
   assert.deepEqual(texts.filter(wordFilter("  ")), texts);
 });
 
-test("unknown values are sorted last in both directions", () => {
+test("the console's lists sort unknown values last in both directions", () => {
   const rows = [3, null, 1, undefined, 2];
   assert.deepEqual(
     sortedBy(rows, (row) => row, false),

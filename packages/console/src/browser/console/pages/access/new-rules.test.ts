@@ -7,7 +7,7 @@ import { formatRule, ruleCommand } from "./rule-words.ts";
 const alice = { ...emptyForm, user: "alice", name: "orders" };
 const inWords = (form: typeof emptyForm) => newRules(form).rules.map(formatRule);
 
-test("the consume and produce presets create the same ACLs as their command", () => {
+test("the console's consume and produce presets create the same ACLs as samsa acls add", () => {
   assert.deepEqual(inWords(alice), [
     "alice may read topic orders",
     "alice may describe topic orders",
@@ -22,7 +22,7 @@ test("the consume and produce presets create the same ACLs as their command", ()
   );
 });
 
-test("a single ACL can deny, and can apply to the cluster or to a prefix", () => {
+test("the console's ACL form creates a single ACL that can deny, and can apply to the cluster or to a prefix", () => {
   const other = { ...alice, task: "other" } as const;
   const denied = { ...other, permissionType: "DENY", operation: "DELETE", isPrefix: true } as const;
   assert.deepEqual(inWords(denied), ["alice may not delete every topic that begins with orders"]);

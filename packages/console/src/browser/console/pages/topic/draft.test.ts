@@ -5,7 +5,7 @@ import { commandOf, type Draft, draftFromSchemaValue, draftPart, emptyDraft, enc
 
 const text = (value: string) => ({ kind: "text", text: value }) as const;
 
-test("a draft record distinguishes text, hex, empty and null values", () => {
+test("the produce form distinguishes text, hex, empty and null values", () => {
   assert.equal(encodedPart(text("grün")), Buffer.from("grün").toString("base64"));
   assert.equal(encodedPart(text("")), "");
   assert.equal(encodedPart({ kind: "null", text: "ignored" }), null);
@@ -15,13 +15,13 @@ test("a draft record distinguishes text, hex, empty and null values", () => {
   assert.equal(encodedPart(text(long)), Buffer.from(long).toString("base64"));
 });
 
-test("an existing record becomes a draft with the same bytes", () => {
+test("the produce form loads an existing record with the same bytes", () => {
   for (const bytes of [Buffer.from("text"), Buffer.from('{"a":1}'), Buffer.from([0, 255, 3]), Buffer.alloc(8, 7)])
     assert.equal(encodedPart(draftPart(bytes)), bytes.toString("base64"));
   assert.equal(encodedPart(draftPart(null)), null);
 });
 
-test("a draft's command produces the same record, or no command is shown", () => {
+test("the command shown in the produce form writes the same record, or no command is shown", () => {
   const draft: Draft = { ...emptyDraft, value: text("hello") };
   assert.deepEqual(commandOf(draft, "orders"), { input: "hello", words: ["produce", "orders"] });
   const full = { ...draft, key: text("k"), headers: [{ name: "h", value: text("1") }] };
@@ -41,7 +41,7 @@ test("a draft's command produces the same record, or no command is shown", () =>
   for (const other of others) assert.equal(commandOf(other, "orders"), undefined);
 });
 
-test("a value with a schema becomes a JSON draft, unless it is truncated or its schema id is in a header", () => {
+test("the produce form loads a value with a schema as JSON, unless it is truncated or its schema id is in a header", () => {
   const shown = (text: string) => ({
     base64: "AAAAAAEO",
     size: 6,

@@ -90,7 +90,7 @@ test("a topic with more records than the list has rows still shows its first and
   assert.equal(rowOf(view, 0), 0);
 });
 
-test("new records are counted until the user follows them, and a large backlog is skipped", async () => {
+test("the record list counts new records until the user follows them, and skips a large backlog", async () => {
   const log = new Log(0, 100);
   const view = await viewOf(log);
   log.end = 130;
@@ -138,7 +138,7 @@ test("the record list reports a failed request, and continues with the next one"
   assert.equal(rowOf(view, 600), 600);
 });
 
-test("an empty topic has no rows", async () => {
+test("the record list of an empty topic has no rows", async () => {
   const view = await viewOf(new Log(7, 7));
   assert.deepEqual([view.rows().total, view.rows().isAtStart, view.rows().isAtEnd], [0, true, true]);
   assert.equal(rowCountBefore(new Map()), 0);
