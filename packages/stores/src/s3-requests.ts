@@ -1,5 +1,6 @@
 /** Signed requests to an S3 server, with retries. */
 import {
+  backoffMs,
   checkObjectKey,
   errorOf,
   type HttpPool,
@@ -39,7 +40,7 @@ export interface S3Request {
 }
 
 const triesMax = 4;
-const firstPauseMs = 200;
+const retryMs = { min: 200, max: 5000 };
 const idleTimeoutMs = 30_000;
 /** An object is read whole, into one buffer. */
 const responseBytesMax = 4 * 1024 ** 3;
@@ -72,8 +73,7 @@ export class S3Requests {
       } else if (tries === triesMax) {
         throw new ObjectStoreError("unavailable", `${this.#base.host}: ${problem.message}`, { cause: problem });
       }
-      const pauseMs = firstPauseMs * 2 ** (tries - 1);
-      await sleep(this.#world.clock, pauseMs, { background: true });
+      await sleep(this.#world.clock, backoffMs(retryMs, tries - 1), { background: true });
     }
   }
 

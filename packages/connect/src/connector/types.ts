@@ -1,4 +1,5 @@
 /** The types of Connect's values, in the model of the package `values`. */
+import { BoundedMap } from "@samsa/env";
 import {
   type DecimalEncoding,
   isEnvelope,
@@ -81,7 +82,7 @@ export function sinkRecordTypesOf({ key, value }: Pick<SinkRecord, "key" | "valu
 }
 
 const listedTypesMax = 1000;
-const listedByNames = new Map<string, SinkRecordTypes>();
+const listedByNames = new BoundedMap<string, SinkRecordTypes>(listedTypesMax);
 
 function listedTypes(envelope: PlainObject, key: unknown): SinkRecordTypes {
   const columns = isPlainObject(envelope.source) ? envelope.source.columns : undefined;
@@ -94,7 +95,6 @@ function listedTypes(envelope: PlainObject, key: unknown): SinkRecordTypes {
   const value = rowTypeOfSourceColumns(envelope);
   const fields = keyNames.flatMap((name) => value?.fields.find((field) => field.name === name) ?? []);
   const listed: SinkRecordTypes = { key: fields.length === 0 ? undefined : { kind: "struct", fields }, value };
-  if (listedByNames.size >= listedTypesMax) listedByNames.clear();
   listedByNames.set(id, listed);
   return listed;
 }

@@ -1,4 +1,5 @@
 /** JSON, with the schema in each record or without schemas. */
+import { BoundedMap } from "@samsa/env";
 import { isPlainObject, parseLosslessJson, printJson } from "@samsa/values";
 import { memoize } from "../connector/cached.ts";
 import type { Data } from "../connector/index.ts";
@@ -24,7 +25,7 @@ const schemasMax = 1000;
 export class JsonConverter implements Converter {
   readonly structs: NonNullable<Converter["structs"]>;
   readonly #options: JsonOptions;
-  readonly #readers = new Map<string, Reader>();
+  readonly #readers = new BoundedMap<string, Reader>(schemasMax);
   readonly #fixed: Reader | undefined;
 
   constructor(options: JsonOptions) {
@@ -59,7 +60,6 @@ export class JsonConverter implements Converter {
       );
     }
     if (schema === null) return { value: payload };
-    if (this.#readers.size > schemasMax) this.#readers.clear();
     return memoize(this.#readers, textOfSchema(schema), () => this.#readerOf(schema))(payload);
   }
 

@@ -1,4 +1,5 @@
 /** The header `samsa.types`: sources add it where a format would lose a type, and sinks get its types with the values. */
+import { BoundedMap } from "@samsa/env";
 import { sanitizeName } from "@samsa/registry/types";
 import {
   defaultPlaceholder,
@@ -49,8 +50,7 @@ export class TypesHeaders {
     const valueSchema = structSchemaOf(value);
     if (keySchema === noSchema && valueSchema === noSchema) return undefined;
     const byKey = memoize(this.#headers, valueSchema, () => new WeakMap());
-    const byTopic = memoize(byKey, keySchema, () => new Map());
-    if (byTopic.size > topicsMax) byTopic.clear();
+    const byTopic = memoize(byKey, keySchema, () => new BoundedMap(topicsMax));
     return memoize(byTopic, topic, () => this.#header(topic, keySchema, valueSchema)) ?? undefined;
   }
 

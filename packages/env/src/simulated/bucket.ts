@@ -4,6 +4,7 @@
  * Invariant: a request of a host that was killed has no further effect.
  */
 import type { Clock } from "../clock.ts";
+import { sleep } from "../common/sleep.ts";
 import {
   type ObjectContent,
   type ObjectStore,
@@ -72,10 +73,10 @@ export class SimulatedBucket {
 
   async #request<T>(clock: Clock, request: BucketRequest, work: (isCutShort: boolean) => Promise<T>): Promise<T> {
     const fault = this.faultOf(request);
-    await pause(clock, fault === "late" ? lateMs : wayMs);
+    await sleep(clock, fault === "late" ? lateMs : wayMs);
     if (fault === "refused" || fault === "unavailable") throw failure(fault, request.key);
     const result = await work(fault === "cut short");
-    await pause(clock, wayMs);
+    await sleep(clock, wayMs);
     if (fault === "cut short" || fault === "unanswered") throw failure("unavailable", request.key);
     return result;
   }
@@ -90,8 +91,4 @@ async function read(content: ObjectContent, isCutShort: boolean): Promise<Buffer
 
 function failure(problem: ObjectStoreErrorKind, key: string): ObjectStoreError {
   return new ObjectStoreError(problem, `${key}: ${problem}`);
-}
-
-function pause(clock: Clock, ms: number): Promise<void> {
-  return new Promise((resolve) => void clock.setTimer(ms, resolve));
 }

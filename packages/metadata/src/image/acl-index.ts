@@ -2,6 +2,7 @@
  * All ACLs of one image, indexed by resource. Immutable; the next image's index shares what did not change, so that ten
  * thousand ACLs can be created one by one.
  */
+import { BoundedMap } from "@samsa/env";
 import { aclPatternType, wildcard } from "@samsa/protocol/acl-codes";
 import type { AccessControlEntryRecord } from "@samsa/protocol/messages/access-control-entry-record";
 import { SortedMap } from "./sorted-map.ts";
@@ -20,7 +21,7 @@ export class AclIndex implements Iterable<Acl> {
   readonly #byResource: SortedMap<string, readonly Acl[]>;
   /** Length of a prefix → how many PREFIXED ACLs have a prefix of that length. */
   readonly #prefixLengths: ReadonlyMap<number, number>;
-  readonly #remembered = new Map<string, (readonly Acl[])[]>();
+  readonly #remembered = new BoundedMap<string, (readonly Acl[])[]>(rememberedMax);
 
   private constructor(byResource: SortedMap<string, readonly Acl[]>, prefixLengths: ReadonlyMap<number, number>) {
     this.#byResource = byResource;
@@ -67,7 +68,6 @@ export class AclIndex implements Iterable<Acl> {
     let acls = this.#remembered.get(key);
     if (acls === undefined) {
       acls = this.#find(resourceType, name);
-      if (this.#remembered.size >= rememberedMax) this.#remembered.clear();
       this.#remembered.set(key, acls);
     }
     return acls;

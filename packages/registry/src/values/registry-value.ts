@@ -1,5 +1,7 @@
 /** The type of keys and values whose schemas are in a registry. Each record contains the id of its schema. */
+
 import type { RecordOrigin, ValueType } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import type { SchemaKey, SchemaStore } from "../client/schema-store.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder } from "./avro/avro-codec.ts";
@@ -37,7 +39,7 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
     try {
       made = readersFor(source, reading.reader);
     } catch (error) {
-      throw new Error(`its schema ${key} is not the expected one: ${(error as Error).message}`, { cause: error });
+      throw new Error(`its schema ${key} is not the expected one: ${messageOf(error)}`, { cause: error });
     }
     decoders.set(key, made);
     return made;
@@ -51,7 +53,7 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
       const { indexes, length } = decodeIndexes(rest);
       return readers.ofMessage(indexes).decode(data ?? rest, data === undefined ? length : 0);
     } catch (error) {
-      throw new Error(`its schema is ${key}: ${(error as Error).message}`, { cause: error });
+      throw new Error(`its schema is ${key}: ${messageOf(error)}`, { cause: error });
     }
   }
 
@@ -89,7 +91,7 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
     try {
       return decoder.decode(bytes, prefixBytes) as T;
     } catch (error) {
-      throw new Error(`its schema is ${bytes.readUInt32BE(1)}: ${(error as Error).message}`, { cause: error });
+      throw new Error(`its schema is ${bytes.readUInt32BE(1)}: ${messageOf(error)}`, { cause: error });
     }
   }
 }

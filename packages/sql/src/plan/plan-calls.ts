@@ -1,4 +1,5 @@
 /** Extracts the calls of aggregate and table functions from the expressions of a query. */
+import { messageOf } from "@samsa/env";
 import { resolveCall } from "../expressions/calls/compile-call.ts";
 import { compilerOf } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
@@ -102,7 +103,7 @@ function created<Result>(call: Call, create: () => Result): Result {
   try {
     return create();
   } catch (error) {
-    throw new StatementError(call, (error as Error).message);
+    throw new StatementError(call, messageOf(error));
   }
 }
 

@@ -33,6 +33,6 @@ test("an option set to undefined gets its default", () => {
   assert.equal(runSettings(options).stateDirectory, "samsa-streams");
 });
 
-test("the deprecated option movedStores: \"begin-anew\" has the effect of \"reset\"", () => {
+test('the deprecated option movedStores: "begin-anew" has the effect of "reset"', () => {
   assert.equal(runSettings({ ...least, movedStores: "begin-anew" }).movedStores, "reset");
 });

@@ -119,7 +119,7 @@ test("invalid use of the processor context is rejected with a hint", () => {
   const refusals = {
     opening: /has no access to the store rows: add \{ stores/,
     sending: /there is no step elsewhere behind KSTREAM-PROCESSOR-/,
-    waiting: /no record is being processed/,
+    waiting: /no input record is being processed/,
   };
   for (const [topic, message] of Object.entries(refusals))
     assert.throws(() => driver.topic(topic).send({ key: "a", value: "x" }), message);

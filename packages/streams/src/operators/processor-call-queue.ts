@@ -63,7 +63,10 @@ export class ProcessorCallQueue {
     const { key = given.key, value, timestamp, headers = given.headers } = result;
     if (key === undefined) {
       const hint = this.#given === undefined ? ": return a promise from process, or use mapAsync" : "";
-      throw new KafkaError("BAD_VALUE", `the result has no key, because no record is being processed${hint}`);
+      throw new KafkaError(
+        "BAD_VALUE",
+        `forward() needs an explicit key when no input record is being processed${hint}`,
+      );
     }
     const record = { key, value, timestamp: wholeTimestamp(timestamp ?? given.timestamp), headers };
     const send = (): void => (to === undefined ? context.forward(record) : context.forwardTo(to, record));

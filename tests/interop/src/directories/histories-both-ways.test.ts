@@ -301,7 +301,9 @@ async function takeTurn(setup: NodeSetup, model: Model, kind: BrokerKind, how: "
   model.turn++;
 }
 
-describe("Samsa and Apache Kafka alternate on a directory whose topics have been changed over time", { concurrency: 2 }, () => {
+describe("Samsa and Apache Kafka alternate on a directory whose topics have been changed over time", {
+  concurrency: 2,
+}, () => {
   for (const formatBy of ["samsa", "apache-kafka"] as const) {
     test(`both brokers read the same records and offsets from a directory formatted by ${formatBy}`, async (context) => {
       const setup = await setUpNode({ formatBy, properties: unverifiedTransactions });

@@ -10,7 +10,7 @@
  * Invariants: only one heartbeat is waited for at a time; those that timed out are still pending in the controller,
  * which bounds their number; none is sent after `stop` resolves.
  */
-import type { Clock, Logger } from "@samsa/env";
+import { backoffMs, type Clock, type Logger } from "@samsa/env";
 import { type ControllerRequests, supportedFeatures } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
@@ -130,7 +130,7 @@ export class BrokerLifecycle {
    * permanently, or if the broker is stopped before.
    */
   async becomeUnfenced(): Promise<void> {
-    for (let pauseMs = waitingHeartbeatMs.min; ; pauseMs = longer(pauseMs)) {
+    for (let retries = 0; ; retries++) {
       const response = await this.#heartbeat();
       if (this.#hasStopped) throw stoppedError();
       if (response?.errorCode === errorCode.NONE && !response.isFenced) break;
@@ -138,7 +138,7 @@ export class BrokerLifecycle {
         const what = `The controller rejected the heartbeat of broker ${this.#options.brokerId}`;
         throw NodeStartError.fromResponse(what, response);
       }
-      await this.#pause(pauseMs);
+      await this.#pause(backoffMs(waitingHeartbeatMs, retries));
     }
     this.#state = "running";
     this.#running = this.#keepAlive();
@@ -160,13 +160,13 @@ export class BrokerLifecycle {
     const { clock } = this.#options;
     const deadlineMs = clock.monotonicMs() + waitMsMax;
     const leftMs = () => deadlineMs - clock.monotonicMs();
-    for (let pauseMs = waitingHeartbeatMs.min; leftMs() > 0 && !this.#hasStopped; pauseMs = longer(pauseMs)) {
+    for (let retries = 0; leftMs() > 0 && !this.#hasStopped; retries++) {
       const response = await this.#heartbeat(leftMs());
       if (response === undefined) continue;
       // NOT_CONTROLLER: this node no longer learns who is the active controller.
       if (response.shouldShutDown || isFinal(response.errorCode) || response.errorCode === errorCode.NOT_CONTROLLER)
         break;
-      await this.#pause(Math.min(pauseMs, Math.max(0, leftMs())));
+      await this.#pause(Math.min(backoffMs(waitingHeartbeatMs, retries), Math.max(0, leftMs())));
     }
     this.#state = "stopped";
   }
@@ -273,10 +273,6 @@ export class BrokerLifecycle {
 
 const waitsForSession =
   "This broker was not shut down cleanly. It can register when the controller has heard from all other brokers, or their sessions have expired (broker.session.timeout.ms)";
-
-function longer(pauseMs: number): number {
-  return Math.min(2 * pauseMs, waitingHeartbeatMs.max);
-}
 
 function problemOf(response: BrokerHeartbeatResponse | undefined): string | undefined {
   if (response === undefined || response.errorCode === errorCode.REQUEST_TIMED_OUT)

@@ -3,7 +3,7 @@
  * each batch: it is stored or refused, or the request or the response gets lost. The partitions check the sequence
  * numbers of producers as Kafka's do.
  */
-import type { Clock } from "@samsa/env";
+import { type Clock, sleep } from "@samsa/env";
 import type { Simulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { initProducerIdRequest } from "@samsa/protocol/messages/init-producer-id-request";
@@ -106,11 +106,10 @@ export class FakeCluster {
       return undefined;
     }
     if (readAfterMs + respondAfterMs + throttleTimeMs === 0) return this.#store(broker, request);
-    const sleep = (ms: number) => new Promise<void>((resolve) => void this.#clock.setTimer(ms, resolve));
     return (async () => {
-      await sleep(readAfterMs);
+      await sleep(this.#clock, readAfterMs);
       const response = this.#store(broker, request);
-      await sleep(respondAfterMs);
+      await sleep(this.#clock, respondAfterMs);
       return response === undefined ? undefined : { ...response, throttleTimeMs };
     })();
   }

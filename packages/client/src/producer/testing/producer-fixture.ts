@@ -1,4 +1,5 @@
 /** Two brokers of the model and a client, in the simulated world. */
+import { sleep } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { Kafka } from "../../kafka.ts";
 import type { KafkaOptions } from "../../kafka-options.ts";
@@ -20,7 +21,6 @@ export async function producerFixture(
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("producer");
   const { clock } = world;
-  const sleep = (ms: number) => new Promise<void>((resolve) => void clock.setTimer(ms, resolve));
   const timed = async (work: Promise<unknown>): Promise<number> => {
     const startedMs = clock.monotonicMs();
     await work;
@@ -29,7 +29,7 @@ export async function producerFixture(
   const playing = async (): Promise<void> => {
     const cluster = await FakeCluster.start(simulation, 2);
     const kafka = new Kafka({ brokers: cluster.bootstrap, world, ...options });
-    await play({ cluster, kafka, network: simulation.network, sleep, timed });
+    await play({ cluster, kafka, network: simulation.network, sleep: (ms) => sleep(clock, ms), timed });
   };
   await simulation.settle(playing(), { eventsMax: 1_000_000 });
 }

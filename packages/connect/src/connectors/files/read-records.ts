@@ -1,6 +1,6 @@
 /** Converts the text of a file to records: lines, JSON Lines or CSV rows. */
 
-import { messageOf } from "@samsa/env";
+import { BoundedMap, messageOf } from "@samsa/env";
 import { parseLosslessJson } from "@samsa/values";
 import type { Schema, SourceRecord } from "../../connector/index.ts";
 import { withKey } from "../record-key.ts";
@@ -56,7 +56,8 @@ function csvRecords(taken: string, layout: CsvLayout, key: string): SourceRecord
   });
 }
 
-const schemas = new Map<string, Schema>();
+const schemasMax = 100;
+const schemas = new BoundedMap<string, Schema>(schemasMax);
 
 /** The same object for the same columns, since converters keep what they make of a schema. */
 function structOf(columns: readonly string[]): Schema {
@@ -67,7 +68,6 @@ function structOf(columns: readonly string[]): Schema {
     type: "struct",
     fields: columns.map((field) => ({ type: "string", optional: true, field })),
   };
-  if (schemas.size > 100) schemas.clear();
   schemas.set(id, schema);
   return schema;
 }

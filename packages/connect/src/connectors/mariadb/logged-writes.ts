@@ -2,6 +2,7 @@
  * Whether a change that is logged as a statement concerns a table that is read. Tools such as pt-heartbeat log statements
  * for their own tables, and other applications may share the server.
  */
+import { BoundedMap } from "@samsa/env";
 import type { TableName } from "./binlog/statements.ts";
 import { fullName, mayWriteOtherTables } from "./catalog.ts";
 import type { SourceRun } from "./reading.ts";
@@ -16,7 +17,7 @@ const cachedMax = 10_000;
 export class StatementWriteDetector {
   readonly #reading: SourceRun;
   /** Whether a table that is not read is a view or has triggers, by its name. */
-  readonly #isIndirect = new Map<string, boolean>();
+  readonly #isIndirect = new BoundedMap<string, boolean>(cachedMax);
 
   constructor(reading: SourceRun) {
     this.#reading = reading;
@@ -47,7 +48,6 @@ export class StatementWriteDetector {
   async #writesElsewhere(table: TableName): Promise<boolean> {
     const name = fullName(table);
     const isIndirect = this.#isIndirect.get(name) ?? (await mayWriteOtherTables(this.#reading.database, table));
-    if (this.#isIndirect.size === cachedMax) this.clear();
     this.#isIndirect.set(name, isIndirect);
     return isIndirect;
   }

@@ -1,5 +1,6 @@
 /** Parses the text of an Avro schema. Error messages contain the position, such as `/fields/2/type`. */
 
+import { messageOf } from "@samsa/env";
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue, readJson } from "../json-text.ts";
 import { InvalidSchema, type SchemaSource } from "../schema.ts";
 import { WorkBudget } from "../work-budget.ts";
@@ -31,7 +32,7 @@ export function readAvro(
     try {
       new Reader(named, { isReferred: true, isStrict: false }).read(readJson(text), "", "");
     } catch (error) {
-      throw new InvalidSchema(`in the reference ${name}: ${(error as Error).message}`);
+      throw new InvalidSchema(`in the reference ${name}: ${messageOf(error)}`);
     }
   }
   return new Reader(named, { isReferred: false, isStrict }).read(readJson(schema), "", "");

@@ -1,4 +1,5 @@
 /** The versions of JSON Schema, with their validators. A schema without `$schema` is of draft-07. */
+import { messageOf } from "@samsa/env";
 import { Ajv, type ErrorObject, type KeywordDefinition, type Options } from "ajv";
 import { Ajv2019 } from "ajv/dist/2019.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
@@ -55,7 +56,7 @@ export function checkJsonSchema(schema: JsonSchema): void {
   try {
     isValid = checker.validateSchema(schema);
   } catch (error) {
-    throw new InvalidSchema((error as Error).message);
+    throw new InvalidSchema(messageOf(error));
   }
   if (isValid !== true) throw new InvalidSchema(validationMessage(checker.errors?.[0]));
 }

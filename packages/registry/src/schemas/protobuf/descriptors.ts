@@ -2,6 +2,7 @@
  * Compiled schemas (FileDescriptorProto), which some clients send and request instead of the text. Custom options are
  * not kept.
  */
+import { messageOf } from "@samsa/env";
 import protobuf from "protobufjs";
 import descriptors, { type IDescriptorProto, type IFieldDescriptorProto } from "protobufjs/ext/descriptor.js";
 import { InvalidSchema } from "../schema.ts";
@@ -98,7 +99,7 @@ export function textOfDescriptor(bytes: Uint8Array): string {
       longs: String,
     }) as Descriptor;
   } catch (error) {
-    throw new InvalidSchema(`neither a text nor a compiled schema: ${(error as Error).message}`);
+    throw new InvalidSchema(`neither a text nor a compiled schema: ${messageOf(error)}`);
   }
   const { syntax = "proto2", edition = "" } = file;
   const publicImports = new Set(file.publicDependency ?? []);

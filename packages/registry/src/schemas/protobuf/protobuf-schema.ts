@@ -1,4 +1,5 @@
 /** Protobuf as a format of the registry. */
+import { messageOf } from "@samsa/env";
 import protobuf from "protobufjs";
 import { checkSize, stripBom } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
@@ -58,7 +59,7 @@ function readFiles(text: string, references: ReadonlyMap<string, string>): proto
   try {
     root.resolveAll();
   } catch (error) {
-    throw new InvalidSchema((error as Error).message);
+    throw new InvalidSchema(messageOf(error));
   }
   return file;
 }
@@ -93,7 +94,7 @@ function readFile(root: protobuf.Root, text: string, imported: Set<string>, pref
     }
     return file;
   } catch (error) {
-    throw new InvalidSchema(`${prefix}${(error as Error).message}`);
+    throw new InvalidSchema(`${prefix}${messageOf(error)}`);
   }
 }
 

@@ -1,6 +1,6 @@
 /** A running persistent query: a streams application that is restarted after a failure. */
 import type { Kafka, KafkaOptions } from "@samsa/client";
-import { type Logger, messageOf, type Timer, type World } from "@samsa/env";
+import { backoffMs, type Logger, messageOf, type Timer, type World } from "@samsa/env";
 import { type Application, type RunOptions, run, type TaskStatus } from "@samsa/streams";
 import { sourcesOf } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
@@ -38,8 +38,7 @@ export interface QueryFailure {
 export type QueryState = "RUNNING" | "PAUSED" | "ERROR" | "STARTING";
 
 /** The delay of the first restart after a failure; it doubles with each further one. */
-const restartMsMin = 1000;
-const restartMsMax = 60_000;
+const restartMs = { min: 1000, max: 60_000 };
 /**
  * How long a start waits for its topics. It is short because the query is restarted anyway, and because closing it
  * waits for the start.
@@ -55,7 +54,7 @@ export class RunningQuery {
   readonly #environment: QueryEnvironment;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
-  #restartMs = restartMsMin;
+  #restarts = 0;
   #startedMs = 0;
   #restart: Timer | undefined;
   #isClosed = false;
@@ -204,16 +203,15 @@ export class RunningQuery {
     const { world, logger } = this.#environment;
     const { clock } = world;
     // After a long run without failures, the restart delay starts again at its minimum.
-    if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMsMax)
-      this.#restartMs = restartMsMin;
+    if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMs.max) this.#restarts = 0;
+    const delayMs = backoffMs(restartMs, this.#restarts++);
     this.#application = undefined;
     const reason = messageOf(error);
     this.#failure = { reason, timeMs: clock.nowMs() };
-    logger.error(`${this.#query.id} failed and restarts in ${this.#restartMs / 1000} s: ${reason}`);
-    this.#restart = clock.setTimer(this.#restartMs, () => {
+    logger.error(`${this.#query.id} failed and restarts in ${delayMs / 1000} s: ${reason}`);
+    this.#restart = clock.setTimer(delayMs, () => {
       this.#work = this.#work.then(() => this.#start());
     });
-    this.#restartMs = Math.min(2 * this.#restartMs, restartMsMax);
   }
 }
 

@@ -5,13 +5,14 @@
  * Each round takes the ends of the task's other topics, and then those of the source topics. It waits until the group
  * has committed these, and until the task has processed the repartition topics as far as they were written by then.
  */
+
 import type { Kafka } from "@samsa/client";
 import { committedOffsets, Deadline, offsetsForTimestamp, specialTimestamp } from "@samsa/client/internals";
+import { backoffMs } from "@samsa/env";
 import { taskOpenTimeoutMs } from "./followers.ts";
 
 /** The delay between two checks of the progress doubles from the first value to the second. */
-const retryMsMin = 4;
-const retryMsMax = 128;
+const retryMs = { min: 4, max: 128 };
 
 export interface RepartitionedTableBarrierOptions {
   readonly kafka: Kafka;
@@ -60,7 +61,7 @@ export class RepartitionedTableBarrier {
       });
       await this.#round;
       // The round may have begun before the record was written.
-      if (this.holds(record)) await this.#deadline().sleep(retryMsMin);
+      if (this.holds(record)) await this.#deadline().sleep(retryMs.min);
     }
   }
 
@@ -117,8 +118,7 @@ export class RepartitionedTableBarrier {
 
   /** It has no timeout, because a table may be of any size, and the application may be paused. */
   async #until(isDone: () => Promise<boolean>): Promise<void> {
-    for (let delayMs = retryMsMin; !(await isDone()); delayMs = Math.min(2 * delayMs, retryMsMax))
-      await this.#deadline().sleep(delayMs);
+    for (let retries = 0; !(await isDone()); retries++) await this.#deadline().sleep(backoffMs(retryMs, retries));
   }
 
   /** Throws if the barrier is closed. */
