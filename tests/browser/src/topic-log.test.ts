@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { askKafkaTool } from "@samsa/interop-tests/targets";
+import { runKafkaTool } from "@samsa/interop-tests/targets";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { openConsole } from "./console-under-test.ts";
@@ -35,12 +35,12 @@ test("the topic page shows the same offsets and lag as Kafka's tools", async () 
   while ((await admin.groups.alterOffsets("billing", committed)).some(({ error }) => error?.retriable));
   const reported = async (time: string): Promise<string[]> => {
     const args = ["--bootstrap-server", bootstrap, "--topic", "orders", "--time", time];
-    const { text: output } = await askKafkaTool("org.apache.kafka.tools.GetOffsetShell", args);
+    const { text: output } = await runKafkaTool("org.apache.kafka.tools.GetOffsetShell", args);
     return Array.from(output.matchAll(/^orders:\d+:(\d+)$/gm), ([, offset = ""]) => offset);
   };
   const [starts, ends] = [await reported("earliest"), await reported("latest")];
   const group = ["--bootstrap-server", bootstrap, "--describe", "--group", "billing"];
-  const { text: output } = await askKafkaTool("org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", group);
+  const { text: output } = await runKafkaTool("org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", group);
   const lags = Array.from(output.matchAll(/^billing +orders +\d+ +\d+ +\d+ +(\d+)/gm), ([, lag]) => lag);
   assert.equal(lags.length, 3);
 
