@@ -19,7 +19,7 @@ export function builtInConnectors(version: string): readonly ConnectorPlugin[] {
       type: "source",
       version,
       replaces: ["io.debezium.connector.mariadb.MariaDbConnector"],
-      load: async () => (await import("./mariadb/mariadb-source.ts")).mariadbSource(version),
+      load: async () => (await import("./mysql/mysql-source.ts")).mariadbSource(version),
     },
     {
       name: "postgresql-sink",

@@ -5,10 +5,10 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { type BinlogEvent, EventDecoder } from "./mariadb/binlog/binlog-events.ts";
-import { CommittedTransactions } from "./mariadb/binlog/committed-transactions.ts";
-import { parseStatement } from "./mariadb/binlog/statements.ts";
-import { type BinlogPosition, initialPosition } from "./mariadb/position.ts";
+import { type BinlogEvent, EventDecoder } from "./mysql/binlog/binlog-events.ts";
+import { CommittedTransactions } from "./mysql/binlog/committed-transactions.ts";
+import { parseStatement } from "./mysql/binlog/statements.ts";
+import { type BinlogPosition, initialPosition } from "./mysql/position.ts";
 import { bulkResults } from "./opensearch/bulk-items.ts";
 import { valuesOfReplies } from "./redis/redis-replies.ts";
 

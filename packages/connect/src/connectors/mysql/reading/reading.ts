@@ -1,26 +1,26 @@
 /** What the snapshot and the binlog's reader share in one run of the connector: settings, position and the next batch. */
-import type { SourceBatch, SourceContext } from "../../connector/index.ts";
-import { changedKeyMessage } from "../debezium/earlier-rows.ts";
-import { KnownTables } from "../debezium/known-tables.ts";
-import { keyColumns, tableNameMatcher } from "../debezium/table-names.ts";
-import { SourceStatus } from "../source-status.ts";
-import { warnOnce } from "../warn-once.ts";
-import type { TableName } from "./binlog/statements.ts";
-import { type ColumnRoles, fullName } from "./catalog.ts";
-import { ChangeRecords } from "./change-records.ts";
-import type { MariadbValueModes } from "./column-codec.ts";
-import type { Database } from "./database.ts";
-import { offsetOf, type Position } from "./position.ts";
-import { isTableCaptured, type settingDefinitions } from "./settings.ts";
-import type { MappingSettings, TableMapping } from "./table-shape.ts";
+import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
+import { changedKeyMessage } from "../../debezium/earlier-rows.ts";
+import { KnownTables } from "../../debezium/known-tables.ts";
+import { keyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
+import { SourceStatus } from "../../source-status.ts";
+import { warnOnce } from "../../warn-once.ts";
+import type { TableName } from "../binlog/statements.ts";
+import { type ColumnRoles, fullName } from "../catalog.ts";
+import type { Database } from "../database.ts";
+import { offsetOf, type Position } from "../position.ts";
+import { ChangeRecords } from "../records/change-records.ts";
+import type { MysqlValueModes } from "../records/column-codec.ts";
+import type { MappingSettings, TableMapping } from "../records/table-shape.ts";
+import { isTableCaptured, type settingDefinitions } from "../settings.ts";
 
-export type MariadbSourceContext = SourceContext<typeof settingDefinitions>;
+export type MysqlSourceContext = SourceContext<typeof settingDefinitions>;
 export type SourceBatches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
 
-export const topicPrefixOf = ({ config, name }: MariadbSourceContext): string => config["topic.prefix"] ?? name;
+export const topicPrefixOf = ({ config, name }: MysqlSourceContext): string => config["topic.prefix"] ?? name;
 
 export class SourceRun {
-  readonly context: MariadbSourceContext;
+  readonly context: MysqlSourceContext;
   readonly database: Database;
   readonly isRead: (name: TableName) => boolean;
   readonly shapeSettings: MappingSettings;
@@ -40,7 +40,7 @@ export class SourceRun {
   readonly #knownKeys: KnownTables<readonly string[]>;
 
   /** `version`: the connector's, for the records. */
-  constructor(context: MariadbSourceContext, database: Database, version: string, position: Position) {
+  constructor(context: MysqlSourceContext, database: Database, version: string, position: Position) {
     const { config, clock } = context;
     const prefix = topicPrefixOf(context);
     this.context = context;
@@ -53,7 +53,7 @@ export class SourceRun {
     this.shapeSettings = {
       prefix,
       // The settings allow only the names of modes.
-      modes: config as unknown as MariadbValueModes,
+      modes: config as unknown as MysqlValueModes,
       namesTypes: config["column.propagate.source.type"] !== "",
       isIncluded: tableNameMatcher(config["column.include.list"], config["column.exclude.list"]),
       keyColumnsOf: keyColumns(config["message.key.columns"]),

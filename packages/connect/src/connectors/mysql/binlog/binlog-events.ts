@@ -6,7 +6,7 @@ import type {
   RotateEvent,
   TableMapEvent,
 } from "@vlasky/zongji";
-import type { Row } from "../change-records.ts";
+import type { Row } from "../records/change-records.ts";
 import { parseStatement, type Statement } from "./statements.ts";
 import { type BinlogTable, type CharacterSets, TableMap } from "./table-map.ts";
 

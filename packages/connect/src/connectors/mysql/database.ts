@@ -1,10 +1,10 @@
 /** Queries to the server. Values come as texts, as the binlog has them. */
 import { type Connection, type ConnectionOptions, createConnection, type RowDataPacket } from "mysql2";
 import type { TableName } from "./binlog/statements.ts";
-import type { Row } from "./change-records.ts";
 import type { BinlogPosition } from "./position.ts";
+import type { Row } from "./records/change-records.ts";
+import type { Column } from "./records/table-shape.ts";
 import type { Address } from "./settings.ts";
-import type { Column } from "./table-shape.ts";
 
 const connectMsMax = 10_000;
 

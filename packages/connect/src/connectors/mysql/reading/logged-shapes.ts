@@ -1,11 +1,11 @@
 /** The shapes of tables as they were when they were changed. Only the roles of columns come from the catalog. */
-import { ConfigurationRefused } from "../../connector/index.ts";
-import type { BinlogTable } from "./binlog/table-map.ts";
-import { type ColumnRoles, currentColumnRoles, fullName, readColumns, readTables } from "./catalog.ts";
-import { resetOffsetsHint } from "./position.ts";
+import { ConfigurationRefused } from "../../../connector/index.ts";
+import type { BinlogTable } from "../binlog/table-map.ts";
+import { type ColumnRoles, currentColumnRoles, fullName, readColumns, readTables } from "../catalog.ts";
+import { resetOffsetsHint } from "../position.ts";
+import { type Column, mappingOfTable, type TableMapping } from "../records/table-shape.ts";
+import { takesSnapshots } from "../settings.ts";
 import type { SourceRun } from "./reading.ts";
-import { takesSnapshots } from "./settings.ts";
-import { type Column, mappingOfTable, type TableMapping } from "./table-shape.ts";
 
 /** A unique index on a long column has such a column, which only the binlog shows. */
 const hashColumn = /^DB_ROW_HASH_\d+$/;

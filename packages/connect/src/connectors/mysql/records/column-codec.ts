@@ -1,11 +1,11 @@
 /** How the values of a column are written. They come as texts, numbers or bytes, from a query or from the binlog. */
 import { epochDayOf, integerOf, shortestFloat32 } from "@samsa/values";
-import type { Schema } from "../../connector/index.ts";
-import { bitsCodec, byteaCodec } from "../postgresql/values/binary.ts";
-import { type Codec, stringCodec, type ValueModes } from "../postgresql/values/codec.ts";
-import { enumCodec } from "../postgresql/values/composed.ts";
-import { numericCodec } from "../postgresql/values/numeric.ts";
-import { dateCodec, timeCodec, timestampCodec, zonedTimestampCodec } from "../postgresql/values/times.ts";
+import type { Schema } from "../../../connector/index.ts";
+import { bitsCodec, byteaCodec } from "../../postgresql/values/binary.ts";
+import { type Codec, stringCodec, type ValueModes } from "../../postgresql/values/codec.ts";
+import { enumCodec } from "../../postgresql/values/composed.ts";
+import { numericCodec } from "../../postgresql/values/numeric.ts";
+import { dateCodec, timeCodec, timestampCodec, zonedTimestampCodec } from "../../postgresql/values/times.ts";
 
 export interface ColumnCodec {
   readonly schema: Schema;
@@ -16,7 +16,7 @@ export interface ColumnCodec {
   differenceOf?(read: unknown, value?: unknown): string | undefined;
 }
 
-export type MariadbValueModes = ValueModes & { readonly "bigint.unsigned.handling.mode": "long" | "precise" };
+export type MysqlValueModes = ValueModes & { readonly "bigint.unsigned.handling.mode": "long" | "precise" };
 
 export interface ColumnType {
   /** As `SHOW COLUMNS` has it, such as `int(10) unsigned`. */
@@ -40,7 +40,7 @@ const integer = (type: "int8" | "int16" | "int32", sqlType: string): ColumnCodec
 /** Returns undefined for types that are left out, such as geometry. */
 export function columnCodec(
   { text, labels }: ColumnType,
-  modes: MariadbValueModes,
+  modes: MysqlValueModes,
   isNullable = true,
 ): ColumnCodec | undefined {
   const [, base = "", parameters = "", attributes = ""] = /^(\w+)(?:\((.*?)\))?(.*)$/s.exec(text.toLowerCase()) ?? [];
@@ -118,7 +118,7 @@ const longCodec: ColumnCodec = {
   read: (value) => integerOf(BigInt(String(value))),
 };
 
-function unsignedCodec(modes: MariadbValueModes): ColumnCodec {
+function unsignedCodec(modes: MysqlValueModes): ColumnCodec {
   // Twenty digits without a fraction.
   if (modes["bigint.unsigned.handling.mode"] === "precise")
     return ofText(numericCodec((20 << 16) + 4, modes), "numeric(20,0)");
@@ -184,7 +184,7 @@ function bitCodec(length: number): ColumnCodec {
 }
 
 /** `length`: that of columns with a fixed one, whose last zeros are not in the binlog. */
-function bytesCodec(modes: MariadbValueModes, length: number): ColumnCodec {
+function bytesCodec(modes: MysqlValueModes, length: number): ColumnCodec {
   const codec = byteaCodec(modes);
   return {
     schema: codec.schema,

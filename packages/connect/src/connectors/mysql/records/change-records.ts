@@ -1,7 +1,7 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
-import type { SourceRecord } from "../../connector/index.ts";
-import { valueBytes } from "../../connector/value-bytes.ts";
-import type { snapshotFieldValues } from "../debezium/envelope-schema.ts";
+import type { SourceRecord } from "../../../connector/index.ts";
+import { valueBytes } from "../../../connector/value-bytes.ts";
+import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
 import type { TableMapping } from "./table-shape.ts";
 
 export interface RecordSettings {

@@ -3,8 +3,8 @@
  * for their own tables, and other applications may share the server.
  */
 import { BoundedMap } from "@samsa/env";
-import type { TableName } from "./binlog/statements.ts";
-import { fullName, mayWriteOtherTables } from "./catalog.ts";
+import type { TableName } from "../binlog/statements.ts";
+import { fullName, mayWriteOtherTables } from "../catalog.ts";
 import type { SourceRun } from "./reading.ts";
 
 /** `possible`: the statement joins the table with others, or has a view or trigger, so it may not change it. */

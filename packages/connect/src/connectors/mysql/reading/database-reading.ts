@@ -3,11 +3,11 @@
  *
  * Invariant: the position never jumps. Before the rows of a later snapshot are written, the binlog is read up to it.
  */
-import { ConfigurationRefused, type SourceBatch } from "../../connector/index.ts";
-import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
-import { BinlogStream } from "./binlog/binlog-stream.ts";
-import { CommittedTransactions } from "./binlog/committed-transactions.ts";
-import type { BinlogStreamOpener } from "./binlog/event-groups.ts";
+import { ConfigurationRefused, type SourceBatch } from "../../../connector/index.ts";
+import { verifyBinlogIdentity } from "../binlog/binlog-identity.ts";
+import { BinlogStream } from "../binlog/binlog-stream.ts";
+import { CommittedTransactions } from "../binlog/committed-transactions.ts";
+import type { BinlogStreamOpener } from "../binlog/event-groups.ts";
 import {
   type CatalogTable,
   currentColumnRoles,
@@ -16,9 +16,8 @@ import {
   readCharacterSets,
   readTables,
   versionedTableRoles,
-} from "./catalog.ts";
-import { ChangeReader } from "./change-reader.ts";
-import type { Database } from "./database.ts";
+} from "../catalog.ts";
+import type { Database } from "../database.ts";
 import {
   type BinlogPosition,
   initialPosition,
@@ -26,9 +25,10 @@ import {
   isSamePosition,
   positionOf,
   type StoredPosition,
-} from "./position.ts";
-import { type MariadbSourceContext, type SourceBatches, SourceRun, topicPrefixOf } from "./reading.ts";
-import { addressOf, takesSnapshots } from "./settings.ts";
+} from "../position.ts";
+import { addressOf, takesSnapshots } from "../settings.ts";
+import { ChangeReader } from "./change-reader.ts";
+import { type MysqlSourceContext, type SourceBatches, SourceRun, topicPrefixOf } from "./reading.ts";
 import { writeSnapshot } from "./snapshot.ts";
 
 /** A larger transaction is read twice. */
@@ -37,7 +37,7 @@ const pollMs = 100;
 const snapshotAttemptsMax = 50;
 
 /** `version`: the connector's, for the records. */
-export async function* readDatabase(context: MariadbSourceContext, database: Database, version: string): SourceBatches {
+export async function* readDatabase(context: MysqlSourceContext, database: Database, version: string): SourceBatches {
   const stored = positionOf(context.offsetOf({ server: topicPrefixOf(context) }));
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   if (isSnapshotOnly && stored?.isInSnapshot === false) return;

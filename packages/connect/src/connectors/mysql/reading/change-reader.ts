@@ -4,19 +4,19 @@
  * Invariants: each change is written once and in the order of the commits; an offset in a transaction says how many of
  * its rows are written; a change that cannot be written stops the connector before the position moves past it.
  */
-import { ConfigurationRefused } from "../../connector/index.ts";
-import type { CommittedTransactions, TransactionEvent } from "./binlog/committed-transactions.ts";
-import { unknownEvent } from "./binlog/event-groups.ts";
-import type { Statement, TableName } from "./binlog/statements.ts";
-import type { BinlogTable } from "./binlog/table-map.ts";
-import { fullName, readColumns } from "./catalog.ts";
-import type { ChangeOrigin } from "./change-records.ts";
+import { ConfigurationRefused } from "../../../connector/index.ts";
+import type { CommittedTransactions, TransactionEvent } from "../binlog/committed-transactions.ts";
+import { unknownEvent } from "../binlog/event-groups.ts";
+import type { Statement, TableName } from "../binlog/statements.ts";
+import type { BinlogTable } from "../binlog/table-map.ts";
+import { fullName, readColumns } from "../catalog.ts";
+import { type BinlogPosition, isAtOrAfter, isSamePosition, resetOffsetsHint } from "../position.ts";
+import type { ChangeOrigin } from "../records/change-records.ts";
+import { mappingOfTable, type TableMapping } from "../records/table-shape.ts";
+import { takesSnapshots } from "../settings.ts";
 import { layoutOfBinlogTable } from "./logged-shapes.ts";
 import { StatementWriteDetector } from "./logged-writes.ts";
-import { type BinlogPosition, isAtOrAfter, isSamePosition, resetOffsetsHint } from "./position.ts";
 import type { SourceBatches, SourceRun } from "./reading.ts";
-import { takesSnapshots } from "./settings.ts";
-import { mappingOfTable, type TableMapping } from "./table-shape.ts";
 
 /** While no table that is read changes, the position is committed so often, so that it does not become too old. */
 const idleCommitMs = 10_000;

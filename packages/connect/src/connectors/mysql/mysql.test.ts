@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { printType } from "@samsa/values";
 import { typeOfSchema } from "../../connector/types.ts";
 import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
-import { columnCodec, type MariadbValueModes } from "./column-codec.ts";
 import { initialPosition, offsetOf, positionOf, withGtid } from "./position.ts";
+import { columnCodec, type MysqlValueModes } from "./records/column-codec.ts";
 
-const debezium: MariadbValueModes = {
+const debezium: MysqlValueModes = {
   "decimal.handling.mode": "precise",
   "time.precision.mode": "adaptive_time_microseconds",
   "interval.handling.mode": "numeric",
@@ -15,7 +15,7 @@ const debezium: MariadbValueModes = {
   "hstore.handling.mode": "json",
   "bigint.unsigned.handling.mode": "long",
 };
-const readable: MariadbValueModes = {
+const readable: MysqlValueModes = {
   ...debezium,
   "decimal.handling.mode": "string",
   "time.precision.mode": "isostring",
@@ -82,9 +82,9 @@ test("a MariaDB column has the right type and encoding in each mode, and TIME is
     ["blob", "bytes", "bytes as hex"],
     ["uuid", "uuid", "uuid"],
   ] as const;
-  const typeOf = (text: string, modes: MariadbValueModes) =>
+  const typeOf = (text: string, modes: MysqlValueModes) =>
     printType(typeOfSchema(columnCodec({ text, labels: [] }, modes)!.schema));
-  const hex: MariadbValueModes = { ...readable, "binary.handling.mode": "hex" };
+  const hex: MysqlValueModes = { ...readable, "binary.handling.mode": "hex" };
   for (const [text, ...types] of expectations) assert.deepEqual([typeOf(text, debezium), typeOf(text, hex)], types);
 });
 

@@ -5,8 +5,8 @@
  * event's bytes, and the library gets the corrected ones before it decodes the rows.
  */
 import type { TableMapEvent } from "@vlasky/zongji";
-import type { Row } from "../change-records.ts";
-import type { Column } from "../table-shape.ts";
+import type { Row } from "../records/change-records.ts";
+import type { Column } from "../records/table-shape.ts";
 import type { TableName } from "./statements.ts";
 
 export interface CharacterSet {

@@ -2,18 +2,18 @@
 import type { SettingError } from "../../connector/index.ts";
 import { fullName, readTables } from "./catalog.ts";
 import type { Database } from "./database.ts";
-import { addressOf, isTableCaptured, type MariadbSettings, takesSnapshots } from "./settings.ts";
+import { addressOf, isTableCaptured, type MysqlSettings, takesSnapshots } from "./settings.ts";
 
 /** The check has a time limit. The snapshot checks each table again. */
 const checkedTablesMax = 200;
 
-export async function validateSettings(server: Database, config: MariadbSettings): Promise<readonly SettingError[]> {
+export async function validateSettings(server: Database, config: MysqlSettings): Promise<readonly SettingError[]> {
   const setting = config.url === undefined ? "database.hostname" : "url";
   const ofServer = (await serverErrors(server, config)).map((message) => ({ setting, message }));
   return [...ofServer, ...(await tableErrors(server, config))];
 }
 
-async function serverErrors(server: Database, config: MariadbSettings): Promise<readonly string[]> {
+async function serverErrors(server: Database, config: MysqlSettings): Promise<readonly string[]> {
   if ((await server.variable("log_bin")) !== "ON")
     return ["The server writes no binlog. Start it with log_bin, binlog_format=ROW and binlog_row_metadata=FULL."];
   const errors: string[] = [];
@@ -38,7 +38,7 @@ async function serverErrors(server: Database, config: MariadbSettings): Promise<
   return errors;
 }
 
-async function tableErrors(server: Database, config: MariadbSettings): Promise<readonly SettingError[]> {
+async function tableErrors(server: Database, config: MysqlSettings): Promise<readonly SettingError[]> {
   const { database } = addressOf(config);
   const setting = config.url === undefined ? "database.user" : "url";
   const isRead = isTableCaptured(config);

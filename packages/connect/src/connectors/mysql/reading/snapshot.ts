@@ -1,10 +1,10 @@
 /** Writes the rows of the unfinished tables, as they are in the open snapshot. */
-import { ConfigurationRefused } from "../../connector/index.ts";
-import { hasEarlierRows } from "../debezium/earlier-rows.ts";
-import { type CatalogTable, fullName, readColumns } from "./catalog.ts";
-import type { BinlogPosition } from "./position.ts";
+import { ConfigurationRefused } from "../../../connector/index.ts";
+import { hasEarlierRows } from "../../debezium/earlier-rows.ts";
+import { type CatalogTable, fullName, readColumns } from "../catalog.ts";
+import type { BinlogPosition } from "../position.ts";
+import { mappingOfTable } from "../records/table-shape.ts";
 import type { SourceBatches, SourceRun } from "./reading.ts";
-import { mappingOfTable } from "./table-shape.ts";
 
 /** `at`: the snapshot's position. */
 export async function* writeSnapshot(

@@ -2,7 +2,7 @@
 import type { TableName } from "./binlog/statements.ts";
 import type { CharacterSet, CharacterSets } from "./binlog/table-map.ts";
 import type { Database } from "./database.ts";
-import type { Column } from "./table-shape.ts";
+import type { Column } from "./records/table-shape.ts";
 
 /**
  * What the binlog does not say about columns, by their names. A system-versioned table has a column for the end of each

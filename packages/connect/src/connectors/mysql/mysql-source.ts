@@ -2,7 +2,7 @@
 import { type SourceContext, source } from "../../connector/index.ts";
 import { validateSettings } from "./checks.ts";
 import { Database } from "./database.ts";
-import { readDatabase } from "./database-reading.ts";
+import { readDatabase } from "./reading/database-reading.ts";
 import { addressOf, settingDefinitions, settingRules } from "./settings.ts";
 
 export const mariadbSource = (version: string) =>

@@ -1,6 +1,6 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
-import { ConfigurationRefused, type Schema, type SchemaField } from "../../connector/index.ts";
-import { withColumnType } from "../../connector/types.ts";
+import { ConfigurationRefused, type Schema, type SchemaField } from "../../../connector/index.ts";
+import { withColumnType } from "../../../connector/types.ts";
 import {
   envelopeSchema,
   formatSourceColumns,
@@ -8,10 +8,10 @@ import {
   schemaField,
   sourceField,
   topicName,
-} from "../debezium/envelope-schema.ts";
-import type { TableName } from "./binlog/statements.ts";
-import type { ColumnRoles } from "./catalog.ts";
-import { type ColumnCodec, type ColumnType, columnCodec, type MariadbValueModes } from "./column-codec.ts";
+} from "../../debezium/envelope-schema.ts";
+import type { TableName } from "../binlog/statements.ts";
+import type { ColumnRoles } from "../catalog.ts";
+import { type ColumnCodec, type ColumnType, columnCodec, type MysqlValueModes } from "./column-codec.ts";
 
 export interface Column {
   readonly name: string;
@@ -42,7 +42,7 @@ export interface TableMapping {
 
 export interface MappingSettings {
   readonly prefix: string;
-  readonly modes: MariadbValueModes;
+  readonly modes: MysqlValueModes;
   /** Whether records without a schema say which types their columns have. */
   readonly namesTypes: boolean;
   isIncluded(column: string): boolean;

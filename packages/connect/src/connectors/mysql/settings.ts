@@ -164,7 +164,7 @@ export const settingRules: SettingRules = {
   },
 };
 
-export type MariadbSettings = Settings<typeof settingDefinitions>;
+export type MysqlSettings = Settings<typeof settingDefinitions>;
 
 export interface Address {
   readonly host: string;
@@ -179,7 +179,7 @@ export interface Address {
 }
 
 /** Throws if a part is missing. */
-export function addressOf(config: MariadbSettings): Address {
+export function addressOf(config: MysqlSettings): Address {
   if (config.url !== undefined) {
     const url = URL.parse(config.url);
     if (url === null || !/^(?:mariadb|mysql):$/.test(url.protocol))
@@ -207,7 +207,7 @@ export function addressOf(config: MariadbSettings): Address {
   };
 }
 
-function encryptionOf(config: MariadbSettings, modeOfUrl: string | undefined): Pick<Address, "sslMode" | "ca"> {
+function encryptionOf(config: MysqlSettings, modeOfUrl: string | undefined): Pick<Address, "sslMode" | "ca"> {
   const name = (modeOfUrl ?? config["database.ssl.mode"]).toLowerCase();
   const ca = config["database.ssl.truststore.certificates"];
   const sslMode = name === "preferred" && ca !== undefined ? "verify_ca" : sslModes.get(name);
@@ -215,11 +215,11 @@ function encryptionOf(config: MariadbSettings, modeOfUrl: string | undefined): P
   return { sslMode, ca };
 }
 
-export const takesSnapshots = (config: MariadbSettings): boolean => config["snapshot.mode"].startsWith("initial");
+export const takesSnapshots = (config: MysqlSettings): boolean => config["snapshot.mode"].startsWith("initial");
 
 const systemDatabases: ReadonlySet<string> = new Set(["mysql", "information_schema", "performance_schema", "sys"]);
 
-export function isTableCaptured(config: MariadbSettings): (name: TableName) => boolean {
+export function isTableCaptured(config: MysqlSettings): (name: TableName) => boolean {
   const only = addressOf(config).database;
   const ofDatabase = tableNameMatcher(config["database.include.list"], config["database.exclude.list"]);
   const ofTable = tableNameMatcher(config["table.include.list"], config["table.exclude.list"]);
