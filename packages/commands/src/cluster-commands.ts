@@ -54,6 +54,18 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
     description: "show what is in remote storage, and the upload lag",
     load: () => import("./topics/remote-storage.ts"),
   },
+  backup: {
+    description: "copy what is new in the cluster to a folder or to S3",
+    load: () => import("./backup/backup.ts"),
+  },
+  restore: {
+    description: "restore a backup or some of its topics; list and check backups",
+    load: () => import("./backup/restore.ts"),
+  },
+  apply: {
+    description: "make topics, ACLs and quotas match a YAML file, or export them",
+    load: () => import("./apply/apply.ts"),
+  },
   "delete-records": {
     description: "delete the oldest records of partitions",
     load: () => import("./topics/delete-records.ts"),

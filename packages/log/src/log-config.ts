@@ -14,6 +14,8 @@ export const defaultLogConfig: LogConfig = {
   maxDecompressedMessageBytes: 2147483639,
   retentionBytes: Number.POSITIVE_INFINITY,
   retentionMs: 604800000,
+  retentionResumeMs: 0,
+  isBeingRestored: false,
   remoteStorageEnable: false,
   remoteLogCopyDisable: false,
   remoteCopyLagMs: 0,

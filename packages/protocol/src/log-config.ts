@@ -21,6 +21,10 @@ export interface LogConfig {
   readonly retentionBytes: number;
   /** `retention.ms`; Infinity for -1. */
   readonly retentionMs: number;
+  /** Before this time, `retentionMs` deletes nothing. Infinite while the topic is being restored. */
+  readonly retentionResumeMs: number;
+  /** `samsa restore` has not finished the topic, so clients can neither read nor write it. */
+  readonly isBeingRestored: boolean;
   /** `remote.storage.enable` */
   readonly remoteStorageEnable: boolean;
   /** `remote.log.copy.disable`: what was copied is read on, but `retention.*` apply to the broker's files again. */

@@ -72,6 +72,10 @@ const requests: readonly Row[] = [
   { api: "ALTER_CONFIGS", version: 2, request: { resources }, refused: [topic, cluster, group] },
   { api: "ALTER_PARTITION_REASSIGNMENTS", version: 1, request: { topics: [] }, refused: [cluster] },
   { api: "RECOVER_TOPICS", version: 0, request: { topics: null, validateOnly: true }, refused: [cluster] },
+  { api: "EXPORT_METADATA", version: 0, request: {}, refused: [cluster] },
+  { api: "HOLD_FOR_BACKUP", version: 0, request: { topics: [] }, refused: [cluster] },
+  { api: "RESTORE_METADATA", version: 0, request: {}, refused: [cluster] },
+  { api: "RESTORE_RECORDS", version: 0, request: {}, refused: [cluster] },
   {
     api: "ALTER_USER_SCRAM_CREDENTIALS",
     version: 0,
@@ -308,6 +312,10 @@ const kafkaChecks: ReadonlyMap<string, readonly Check[]> = new Map([
     .map(({ api, checks }) => [api, checks] as const),
   // Samsa's own.
   ["RECOVER_TOPICS", [{ resource: "CLUSTER", operation: "CREATE" }]],
+  ["EXPORT_METADATA", ["CLUSTER_ACTION", "DESCRIBE"].map((operation) => ({ resource: "CLUSTER", operation }))],
+  ["HOLD_FOR_BACKUP", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
+  ["RESTORE_METADATA", [{ resource: "CLUSTER", operation: "ALTER" }]],
+  ["RESTORE_RECORDS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
 ]);
 
 async function send({ connect, node }: TestNode, { api, role, version, request }: Row): Promise<object> {

@@ -49,7 +49,8 @@ export class FetchReader {
     const error = this.#isLeaderNeeded
       ? partition.checkLeader(currentLeaderEpoch)
       : partition.checkReplica(currentLeaderEpoch);
-    if (error !== errorCode.NONE || this.#replicaId < 0) return error;
+    if (error !== errorCode.NONE) return error;
+    if (this.#replicaId < 0) return partition.checkRestored();
     return partition.checkFollower(this.#replicaId, currentLeaderEpoch);
   }
 

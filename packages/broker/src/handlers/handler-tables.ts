@@ -6,6 +6,10 @@ import type { ApiName } from "@samsa/protocol";
 import { createAcls } from "./acls/create-acls.ts";
 import { deleteAcls } from "./acls/delete-acls.ts";
 import { describeAcls } from "./acls/describe-acls.ts";
+import { exportMetadata } from "./backup/export-metadata.ts";
+import { holdForBackup } from "./backup/hold-for-backup.ts";
+import { restoreMetadata } from "./backup/restore-metadata.ts";
+import { restoreRecords } from "./backup/restore-records.ts";
 import type { ListenerRole } from "./client-connection.ts";
 import { alterReplicaLogDirs } from "./cluster/alter-replica-log-dirs.ts";
 import { apiVersions } from "./cluster/api-versions.ts";
@@ -182,6 +186,10 @@ const brokerHandlers = {
   ADD_RAFT_VOTER: addRaftVoter,
   REMOVE_RAFT_VOTER: removeRaftVoter,
   RECOVER_TOPICS: recoverTopics,
+  EXPORT_METADATA: exportMetadata,
+  HOLD_FOR_BACKUP: holdForBackup,
+  RESTORE_METADATA: restoreMetadata,
+  RESTORE_RECORDS: restoreRecords,
 } satisfies HandlerTable;
 
 const controllerHandlers = {
@@ -227,6 +235,7 @@ const controllerHandlers = {
   ADD_RAFT_VOTER: addRaftVoter,
   REMOVE_RAFT_VOTER: removeRaftVoter,
   UPDATE_RAFT_VOTER: updateRaftVoter,
+  RESTORE_METADATA: restoreMetadata,
 } satisfies HandlerTable;
 
 /** The handlers of each kind of listener, by API key. */

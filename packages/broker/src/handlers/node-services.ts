@@ -19,6 +19,7 @@ import type { TokenChecks } from "../logins/tokens/token-checks.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 import type { Replication } from "../replication/replication.ts";
 import type { ShareGroups } from "../share-groups/share-groups.ts";
+import type { BackupHolds } from "../topics/backup-holds.ts";
 import type { ClientMetrics } from "../telemetry/client-metrics.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
 import type { AutoCreation } from "../topics/auto-creation.ts";
@@ -57,6 +58,7 @@ export interface NodeServices {
   readonly shareGroupRequests: ShareGroupRequests;
   /** Undefined without remote storage. */
   readonly recoveries: Recoveries | undefined;
+  readonly backupHolds: BackupHolds;
   readonly autoCreation: AutoCreation;
   readonly applicationTopics: StreamsInternalTopicCreator;
   /** The handlers of each kind of listener, by API key. */

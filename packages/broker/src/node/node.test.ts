@@ -323,6 +323,8 @@ test("ApiVersions lists exactly the handled APIs, each with all stable versions 
       const others: readonly number[] = [
         ...[apiKey.GET_TELEMETRY_SUBSCRIPTIONS, apiKey.PUSH_TELEMETRY],
         apiKey.RECOVER_TOPICS,
+        // Offered only to Samsa's client.
+        ...[apiKey.EXPORT_METADATA, apiKey.HOLD_FOR_BACKUP, apiKey.RESTORE_METADATA, apiKey.RESTORE_RECORDS],
       ];
       const expected = [...handlersByRole[role].keys()].filter((key) => !others.includes(key)).sort((a, b) => a - b);
       assert.deepStrictEqual(

@@ -8,6 +8,7 @@
  */
 import type { SharedBuffer } from "@samsa/env";
 import type {
+  AppendAtOffsetsRequest,
   AppendOrigin,
   AppendResult,
   LogConfig,
@@ -257,6 +258,11 @@ export class Partition {
     return this.log.failure === undefined ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR;
   }
 
+  /** Returns the retriable error code that clients get until `samsa restore` has finished the topic, or 0. */
+  checkRestored(): number {
+    return this.log.config.isBeingRestored ? errorCode.REPLICA_NOT_AVAILABLE : errorCode.NONE;
+  }
+
   #epochError(currentLeaderEpoch: number): number {
     if (this.#removedError !== 0) return this.#removedError;
     if (currentLeaderEpoch < 0) return errorCode.NONE;
@@ -283,6 +289,14 @@ export class Partition {
     const { length } = records;
     this.log.append({ records, owner, origin, leaderEpoch: this.leaderEpoch, transactionVersion }, (result) => {
       this.traffic.appended(result, length);
+      if (result.error === errorCode.NONE) this.#advance(result.sizeInBytes);
+      done(result);
+    });
+  }
+
+  /** Like `append`, for batches of a backup. They have their offsets, and the epoch of this leader. */
+  appendRestored(request: AppendAtOffsetsRequest, done: (result: AppendResult) => void): void {
+    this.log.appendAtOffsets(request, (result) => {
       if (result.error === errorCode.NONE) this.#advance(result.sizeInBytes);
       done(result);
     });

@@ -135,11 +135,12 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
     const topic = partitions.visible.topics.topicById(target.topicId)?.name ?? "";
     const partition = partitions.getById(target.topicId, target.partition);
     let error: number;
+    // Java's share consumer retries after a storage error, but not after REPLICA_NOT_AVAILABLE.
     if (topic !== "" && !options.connection.allows("READ", { type: "TOPIC", name: topic }))
       error = errorCode.TOPIC_AUTHORIZATION_FAILED;
     else if (partition === undefined)
       error = missingPartitionError(services, { topic, partition: target.partition, usesTopicIds: true });
-    else error = partition.checkLeader(-1);
+    else error = partition.checkLeader(-1) || (partition.log.config.isBeingRestored ? errorCode.KAFKA_STORAGE_ERROR : 0);
     if (partition !== undefined && error === errorCode.NONE) return shareGroups.of(options.session.groupId, partition);
     this.#fail(target, error, partition);
     return undefined;

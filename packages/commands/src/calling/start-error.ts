@@ -13,6 +13,7 @@ const namesOfRefusals: ReadonlySet<string> = new Set([
   "SqlError",
   "LogDirectoryError",
   "FileSystemError",
+  "ObjectStoreError",
   "NodeStartError",
   "QuorumRefusedError",
   "UnsupportedFeatureLevelError",

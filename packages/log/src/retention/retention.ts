@@ -31,7 +31,8 @@ export function expiredSegments(state: PartitionState, nowMs: number): ExpiredSe
   const bytesMax = isCopied ? config.localRetentionBytes : config.retentionBytes;
   const ageMsMax = isCopied ? config.localRetentionMs : config.retentionMs;
   if (bytesMax !== Number.POSITIVE_INFINITY) count = countOverSize(state, count, bytesMax);
-  if (ageMsMax !== Number.POSITIVE_INFINITY) count = countOverAge(state, count, nowMs - ageMsMax);
+  const isPaused = !isCopied && nowMs < config.retentionResumeMs;
+  if (ageMsMax !== Number.POSITIVE_INFINITY && !isPaused) count = countOverAge(state, count, nowMs - ageMsMax);
   const isAll = count === all.length;
   if (holds.size > 0) count = Math.max(below, countBelowHolds(state, count));
   return { deletable: count, isAll };

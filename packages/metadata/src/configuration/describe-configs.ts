@@ -7,6 +7,7 @@
  */
 import { BrokerConfig, dynamicOnlyKeys, withNodeIdSynonym } from "./broker-config.ts";
 import { isDynamicBrokerKey } from "./dynamic-broker-config.ts";
+import { lastBackupKey } from "./keys/backup-keys.ts";
 import { type ConfigKey, type ConfigScope, configDefinition } from "./keys/config-definition.ts";
 import { type ConfigType, type ConfigValue, formatConfigValue } from "./keys/config-value.ts";
 import { brokerSynonyms, topicSynonyms } from "./synonyms.ts";
@@ -177,7 +178,7 @@ function described(
   synonyms: readonly DescribedSynonym[],
   readOnly: boolean,
 ): DescribedConfig {
-  const sensitive = isSensitive(key);
+  const sensitive = isSensitive(key) && name !== lastBackupKey;
   return {
     name,
     value: sensitive ? null : value,

@@ -33,6 +33,7 @@ export {
 } from "./describe-configs.ts";
 export { configDocumentation } from "./documentation/config-documentation.ts";
 export { type DynamicConfigScope, dynamicBrokerConfigError, dynamicKeyErrors } from "./dynamic-broker-config.ts";
+export { lastBackupKey, retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
 export { type ConfigKey, type ConfigScope, configDefinition } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
 export { durationMs } from "./keys/duration.ts";

@@ -43,6 +43,8 @@ test("the default topic config equals Kafka's", () => {
     minInSyncReplicas: 1,
     uncleanLeaderElectionEnable: false,
     scrubEnable: true,
+    retentionResumeMs: 0,
+    isBeingRestored: false,
   });
 });
 

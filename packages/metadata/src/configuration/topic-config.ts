@@ -6,6 +6,7 @@ import assert from "node:assert";
 import type { LogConfig } from "@samsa/protocol/log-config";
 import type { BrokerConfig } from "./broker-config.ts";
 import { configDefinition } from "./keys/config-definition.ts";
+import { retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
 import type { ConfigValue } from "./keys/config-value.ts";
 
 /**
@@ -43,6 +44,7 @@ export function topicConfig(overrides: ReadonlyMap<string, string>, broker: Brok
   const copyLag = (name: string, localRetention: number) => (number(name) < 0 ? localRetention : number(name));
   const cleanupPolicy = effective("cleanup.policy");
   assert(cleanupPolicy !== null && typeof cleanupPolicy === "object");
+  const isBeingRestored = effective(unfinishedRestoreKey) !== "";
   // Without a cleanup policy nothing is deleted by time or size, and nothing is compacted.
   return {
     segmentBytes: asNumber("segment.bytes", effective("internal.segment.bytes") ?? effective("segment.bytes")),
@@ -54,6 +56,8 @@ export function topicConfig(overrides: ReadonlyMap<string, string>, broker: Brok
     maxDecompressedMessageBytes: number("max.decompressed.message.bytes"),
     retentionBytes: unlimited("retention.bytes"),
     retentionMs: unlimited("retention.ms"),
+    retentionResumeMs: isBeingRestored ? Number.POSITIVE_INFINITY : number(retentionResumeKey),
+    isBeingRestored,
     remoteStorageEnable: effective("remote.storage.enable") === true,
     remoteLogCopyDisable: effective("remote.log.copy.disable") === true,
     remoteCopyLagMs: copyLag("remote.copy.lag.ms", localRetentionMs),

@@ -30,6 +30,8 @@ import { createDelegationTokenRequest } from "@samsa/protocol/messages/create-de
 import { createDelegationTokenResponse } from "@samsa/protocol/messages/create-delegation-token-response";
 import { createPartitionsRequest } from "@samsa/protocol/messages/create-partitions-request";
 import { createPartitionsResponse } from "@samsa/protocol/messages/create-partitions-response";
+import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
+import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
 import { createTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
 import { createTopicsResponse } from "@samsa/protocol/messages/create-topics-response";
 import { deleteAclsRequest } from "@samsa/protocol/messages/delete-acls-request";
@@ -77,6 +79,7 @@ import { createTopics } from "../topics/create-topics.ts";
 import { deleteTopics } from "../topics/delete-topics.ts";
 import { alterUserScramCredentials } from "../users/alter-user-scram-credentials.ts";
 import { allocateProducerIds } from "./producer-id-control.ts";
+import { restoreMetadata } from "./restore-metadata.ts";
 
 /**
  * Who sends a request. A controller handles one request of a connection at a time, so requests that keep brokers alive
@@ -152,6 +155,7 @@ export const controllerApis = {
     expireDelegationToken,
   ),
   alterClientQuotas: api("clients", alterClientQuotasRequest, alterClientQuotasResponse, alterClientQuotas),
+  restoreMetadata: api("clients", restoreMetadataRequest, restoreMetadataResponse, restoreMetadata),
   allocateProducerIds: api("brokers", allocateProducerIdsRequest, allocateProducerIdsResponse, allocateProducerIds),
   assignReplicasToDirs: api("brokers", assignReplicasToDirsRequest, assignReplicasToDirsResponse, assignReplicasToDirs),
   alterPartition: api("in-sync sets", alterPartitionRequest, alterPartitionResponse, alterPartition),

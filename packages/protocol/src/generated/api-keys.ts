@@ -98,6 +98,10 @@ export const apiKey = {
   STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE: 93,
   UNREGISTER_CONTROLLER: 94,
   RECOVER_TOPICS: 1000,
+  EXPORT_METADATA: 1010,
+  HOLD_FOR_BACKUP: 1011,
+  RESTORE_METADATA: 1012,
+  RESTORE_RECORDS: 1013,
 } as const;
 
 export type ApiName = keyof typeof apiKey;
@@ -218,4 +222,8 @@ export const apis: readonly ApiFacts[] = [
   { key: 93, name: "STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE", min: 0, max: 0, latestStable: 0, broker: true, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
   { key: 94, name: "UNREGISTER_CONTROLLER", min: 0, max: 0, latestStable: 0, broker: true, controller: true, clusterAction: false, forwardable: true, requestFlexibleFrom: 0 },
   { key: 1000, name: "RECOVER_TOPICS", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
+  { key: 1010, name: "EXPORT_METADATA", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
+  { key: 1011, name: "HOLD_FOR_BACKUP", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
+  { key: 1012, name: "RESTORE_METADATA", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: true, requestFlexibleFrom: 0 },
+  { key: 1013, name: "RESTORE_RECORDS", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
 ];

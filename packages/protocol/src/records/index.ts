@@ -41,3 +41,4 @@ export {
 } from "./record-view.ts";
 export { type RecordValidationResult, RecordWalker, walkRecords } from "./record-walk.ts";
 export { emptyBatchOf, RetainedRecords } from "./retained-records.ts";
+export { type StoredBatch, storedBatches } from "./stored-batches.ts";

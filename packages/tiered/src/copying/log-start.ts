@@ -20,7 +20,7 @@ export function expiredEndOffset(
   let excess = all.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, -config.retentionBytes);
   let expired = 0;
   for (const { endOffset, maxTimestamp, sizeInBytes } of segments) {
-    const isOld = nowMs - Number(maxTimestamp) > config.retentionMs;
+    const isOld = nowMs >= config.retentionResumeMs && nowMs - Number(maxTimestamp) > config.retentionMs;
     if (endOffset >= heldFrom || (!isOld && excess < sizeInBytes)) break;
     excess -= sizeInBytes;
     expired = endOffset + 1;

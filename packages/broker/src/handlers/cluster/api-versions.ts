@@ -12,7 +12,7 @@ import { apiKey, errorCode } from "@samsa/protocol";
 import type { ApiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { type ApiVersionsResponse, apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import { hasSubscriptions } from "../../telemetry/metric-subscriptions.ts";
-import type { ListenerRole } from "../client-connection.ts";
+import type { ClientConnection } from "../client-connection.ts";
 import { decodeRequest, Exchange, type Handler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
@@ -98,7 +98,7 @@ function describeListener(exchange: Exchange<unknown, ApiVersionsResponse>, serv
   );
   return {
     errorCode: errorCode.NONE,
-    apiKeys: offered(connection.role, services).map((handler) => ({
+    apiKeys: offered(connection, services).map((handler) => ({
       apiKey: handler.apiKey,
       minVersion: handler.advertisedLowestVersion,
       maxVersion: handler.highestVersion,
@@ -118,13 +118,18 @@ function describeListener(exchange: Exchange<unknown, ApiVersionsResponse>, serv
 }
 
 const telemetryApis: ReadonlySet<number> = new Set([apiKey.GET_TELEMETRY_SUBSCRIPTIONS, apiKey.PUSH_TELEMETRY]);
+const backupApis: ReadonlySet<number> = new Set([
+  ...[apiKey.EXPORT_METADATA, apiKey.HOLD_FOR_BACKUP],
+  ...[apiKey.RESTORE_METADATA, apiKey.RESTORE_RECORDS],
+]);
 
 /**
- * Clients log a line when they may push metrics, so these APIs are offered only while there are subscriptions. Our own API
- * is offered only by brokers with remote storage.
+ * Clients log a line when they may push metrics, so these APIs are offered only while there are subscriptions.
+ * RecoverTopics is offered only by brokers with remote storage, and the APIs for backups only to Samsa's client.
  */
-function offered(role: ListenerRole, { handlers, partitions, recoveries }: NodeServices): Handler[] {
-  const isOffered = ({ apiKey: key }: Handler) => key !== apiKey.RECOVER_TOPICS || recoveries !== undefined;
+function offered({ role, client }: ClientConnection, { handlers, partitions, recoveries }: NodeServices): Handler[] {
+  const isOffered = ({ apiKey: key }: Handler) =>
+    backupApis.has(key) ? client.name === "samsa" : key !== apiKey.RECOVER_TOPICS || recoveries !== undefined;
   const all = [...handlers[role].values()].filter(isOffered);
   if (hasSubscriptions(partitions.visible.configurations)) return all;
   return all.filter((handler) => !telemetryApis.has(handler.apiKey));

@@ -58,6 +58,9 @@ async function deleteBefore(
   if (isInternalTopic(topic)) return failed(partitionIndex, errorCode.INVALID_TOPIC_EXCEPTION);
   const leaderError = partition.checkLeader(-1);
   if (leaderError !== errorCode.NONE) return failed(partitionIndex, leaderError);
+  // Streams applications purge what they have processed, but a running backup may have their earlier offsets.
+  if (topic.endsWith("-repartition") && services.backupHolds.isHeld(topic))
+    return failed(partitionIndex, errorCode.POLICY_VIOLATION);
   const { log } = partition;
   if (log.config.cleanupCompact && !log.config.cleanupDelete) return failed(partitionIndex, errorCode.POLICY_VIOLATION);
   const requested = offset === highWatermarkOffset ? log.highWatermark : offset;

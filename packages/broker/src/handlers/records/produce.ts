@@ -192,7 +192,7 @@ class ProduceOperation {
     if (isInternalTopic(topic) && this.#exchange.clientId !== adminClientId) return errorCode.INVALID_TOPIC_EXCEPTION;
     if (topic === remoteLogMetadataTopic && !areRemoteLogRecords(data.records)) return errorCode.INVALID_RECORD;
     if (partition === undefined) return missing;
-    const leaderError = partition.checkLeader(-1);
+    const leaderError = partition.checkLeader(-1) || partition.checkRestored();
     if (leaderError !== errorCode.NONE) return leaderError;
     return acks === -1 && partition.underMinInSyncReplicas ? errorCode.NOT_ENOUGH_REPLICAS : errorCode.NONE;
   }
@@ -275,6 +275,7 @@ const passing: ReadonlySet<number> = new Set([
   errorCode.NOT_ENOUGH_REPLICAS,
   errorCode.NOT_LEADER_OR_FOLLOWER,
   errorCode.CONCURRENT_TRANSACTIONS,
+  errorCode.REPLICA_NOT_AVAILABLE,
 ]);
 
 function noteRefused(partition: Partition | undefined, records: Buffer | null, error: number): void {

@@ -19,10 +19,9 @@ export const endTxn = defineHandler({
     { operation: "WRITE", resource: { type: "TRANSACTIONAL_ID", name } },
   ],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
-  async handle(exchange, { transactions }) {
+  async handle(exchange, { transactions, backupHolds }) {
     const { request } = exchange;
-    exchange.respond(
-      await transactions.run(request.transactionalId, endTransaction, request, requestContextOf(exchange)),
-    );
+    const end = () => transactions.run(request.transactionalId, endTransaction, request, requestContextOf(exchange));
+    exchange.respond(await (request.committed ? backupHolds.commitUnlessPaused(end) : end()));
   },
 });

@@ -26,6 +26,7 @@ import type { Replication } from "../../replication/replication.ts";
 import { ShareGroups, type ShareGroupsOptions } from "../../share-groups/share-groups.ts";
 import { ClientMetrics } from "../../telemetry/client-metrics.ts";
 import { AutoCreation } from "../../topics/auto-creation.ts";
+import { BackupHolds } from "../../topics/backup-holds.ts";
 import { StreamsInternalTopicCreator } from "../../topics/streams-internal-topic-creator.ts";
 import type { NodeStartup } from "./node-startup.ts";
 
@@ -51,6 +52,8 @@ export function createNodeServices(startup: NodeStartup, parts: ServiceDependenc
   const groups = new GroupCoordinator(coordinated);
   const shareCoordinator = new ShareCoordinator({ ...coordinated, security: interNodeSecurity.atBrokers });
   const producerIds = new ProducerIds({ controller, brokerId: config.nodeId, brokerEpoch });
+  const backupHolds = new BackupHolds(clock, partitions);
+  startup.closeWith(async () => backupHolds.close());
   return {
     world,
     config,
@@ -65,6 +68,7 @@ export function createNodeServices(startup: NodeStartup, parts: ServiceDependenc
     partitions,
     replication,
     recoveries,
+    backupHolds,
     groups,
     transactions: new TransactionCoordinator({
       ...coordinated,

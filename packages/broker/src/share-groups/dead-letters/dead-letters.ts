@@ -229,7 +229,7 @@ export class DeadLetters {
 /** Resolves with an error code, or 0 when the records are committed. */
 function append(partition: Partition | undefined, records: Buffer): Promise<number> {
   if (partition === undefined) return Promise.resolve(errorCode.NOT_LEADER_OR_FOLLOWER);
-  const refusal = partition.checkLeader(-1);
+  const refusal = partition.checkLeader(-1) || partition.checkRestored();
   if (refusal !== errorCode.NONE) return Promise.resolve(refusal);
   if (partition.underMinInSyncReplicas) return Promise.resolve(errorCode.NOT_ENOUGH_REPLICAS);
   return new Promise((resolve) =>

@@ -6,6 +6,7 @@
  * that does not set them is described as Kafka describes it.
  */
 import type { ConfigKeyFacts } from "@samsa/protocol/config-keys";
+import { retentionResumeKey, unfinishedRestoreKey } from "./backup-keys.ts";
 
 interface SamsaTopicKey extends Pick<ConfigKeyFacts, "type" | "valid"> {
   readonly name: `samsa.${string}`;
@@ -42,6 +43,20 @@ export const samsaTopicKeys: readonly SamsaTopicKey[] = [
     default: "",
     documentation:
       "The types of fields in the topic's table, such as `placed timestamptz`. `samsa topics create --table --columns` sets it.",
+  },
+  {
+    name: unfinishedRestoreKey,
+    type: "STRING",
+    default: "",
+    documentation:
+      "The id of the backup from which `samsa restore` is filling the topic. Clients can use the topic only while this is empty.",
+  },
+  {
+    name: retentionResumeKey,
+    type: "LONG",
+    default: "0",
+    documentation:
+      "The time in milliseconds since 1970 before which `retention.ms` deletes nothing. `samsa restore` sets it.",
   },
 ];
 

@@ -1,0 +1,9 @@
+/** RestoreMetadata (key 1012, Samsa's own): adds the SCRAM credentials of a backup, and reserves producer ids. Version 0. */
+import { controllerHandler } from "../controller-handler.ts";
+import type { Handler } from "../handler.ts";
+
+export const restoreMetadata: Handler = controllerHandler("restoreMetadata", {
+  name: "RESTORE_METADATA",
+  versions: { lowest: 0, highest: 0 },
+  operation: "ALTER",
+});

@@ -1,0 +1,72 @@
+/**
+ * RestoreRecords (key 1013, Samsa's own): appends batches of a backup at their offsets, and waits for the in-sync
+ * replicas. Version 0. The last request for a partition has its log start offset.
+ *
+ * Invariants: only topics that are being restored accept it; a repeated request appends nothing twice; a log that has
+ * lost acknowledged batches refuses the next ones.
+ */
+import type { SharedBuffer } from "@samsa/env";
+import { errorCode } from "@samsa/protocol";
+import { type RestoreRecordsRequest, restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
+import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
+import { recordBatch, storedBatches } from "@samsa/protocol/records";
+import { clusterResource } from "../../authorization/authorizer.ts";
+import type { Partition } from "../../partitions/partition.ts";
+import { defineHandler } from "../handler.ts";
+import { AwaitedReplication } from "../records/awaited-replication.ts";
+
+export const restoreRecords = defineHandler({
+  name: "RESTORE_RECORDS",
+  request: restoreRecordsRequest,
+  response: restoreRecordsResponse,
+  versions: { lowest: 0, highest: 0 },
+  authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
+  refuse: (_, refusal) => refusal,
+  async handle(exchange, { partitions, world }) {
+    const { request, frame } = exchange;
+    const partition = partitions.getById(request.topicId, request.partitionIndex);
+    if (partition === undefined) {
+      const isKnown = partitions.visible.topics.topicById(request.topicId) !== undefined;
+      exchange.respond({ errorCode: isKnown ? errorCode.NOT_LEADER_OR_FOLLOWER : errorCode.UNKNOWN_TOPIC_ID });
+      return;
+    }
+    const { log } = partition;
+    frame.retain();
+    let error = await append(partition, request, frame).finally(() => frame.release());
+    if (error === errorCode.NONE) {
+      const replication = new AwaitedReplication(world.clock, request.timeoutMs);
+      error = await new Promise<number>((resolve) => replication.add(partition, log.logEndOffset, resolve));
+      replication.end();
+    }
+    if (error === errorCode.NONE && request.logStartOffset >= 0) error = await finish(partition, request);
+    exchange.respond({ errorCode: error });
+  },
+});
+
+async function append(partition: Partition, request: RestoreRecordsRequest, owner: SharedBuffer): Promise<number> {
+  const { log } = partition;
+  await log.whenWritten();
+  const error = partition.checkLeader(-1);
+  if (error !== errorCode.NONE) return error;
+  if (!log.config.isBeingRestored) return errorCode.POLICY_VIOLATION;
+  if (log.logEndOffset < request.previousEndOffset) return errorCode.OFFSET_OUT_OF_RANGE;
+  if (partition.underMinInSyncReplicas) return errorCode.NOT_ENOUGH_REPLICAS;
+  let skippedBytes = 0;
+  for (const { bytes, lastOffset, isLegacy } of storedBatches(request.batches)) {
+    if (lastOffset < log.logEndOffset) skippedBytes += bytes.length;
+    else if (!isLegacy) recordBatch.setPartitionLeaderEpoch(bytes, 0, partition.leaderEpoch);
+  }
+  const records = request.batches.subarray(skippedBytes);
+  return new Promise((resolve) => partition.appendRestored({ records, owner }, (result) => resolve(result.error)));
+}
+
+async function finish({ log }: Partition, { logStartOffset }: RestoreRecordsRequest): Promise<number> {
+  try {
+    await log.incrementLogStartOffset(Number(logStartOffset));
+  } catch {
+    // The log has failed and logged the reason.
+    return errorCode.KAFKA_STORAGE_ERROR;
+  }
+  const failure = await new Promise((resolve) => log.flush(resolve));
+  return failure === undefined ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR;
+}

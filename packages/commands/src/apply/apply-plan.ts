@@ -1,0 +1,175 @@
+/**
+ * Compares the file with the cluster, and lets the cluster validate each change.
+ *
+ * Invariant: only what the file marks as absent is deleted.
+ */
+import { isDeepStrictEqual } from "node:util";
+import { type Admin, type ConfigEntry, KafkaError, type TopicInfo } from "@samsa/client";
+import { configDefinition } from "@samsa/metadata/configuration";
+import { resultOrKafkaError } from "../terminal/output.ts";
+import { aclText, type ClusterFile, type DeclaredTopic, entityText } from "./cluster-file.ts";
+import type { LineError } from "./yaml-reader.ts";
+
+export interface PlannedChange {
+  readonly action: "create" | "change" | "delete";
+  readonly type: "topic" | "acl" | "quota";
+  readonly name: string;
+  readonly line: number;
+  readonly details: readonly string[];
+  /** What is lost or changes for clients. */
+  readonly warnings: readonly string[];
+  /** Undefined for deletions and ACLs, whose requests cannot be validated alone. */
+  readonly validate?: () => Promise<Outcomes>;
+  readonly execute: () => Promise<Outcomes>;
+}
+
+type Outcomes = readonly { readonly error?: KafkaError | undefined }[];
+type Fail = (line: number, message: string) => [];
+
+/** The changes are in the order of their execution. ACLs come last, because they may lock out the caller. */
+export async function planChanges(
+  admin: Admin,
+  file: ClusterFile,
+): Promise<{ readonly changes: readonly PlannedChange[]; readonly errors: readonly LineError[] }> {
+  const errors = [...file.errors];
+  const fail: Fail = (line, message) => {
+    errors.push({ line, message });
+    return [];
+  };
+  const changes = [
+    ...(await topicChanges(admin, file.topics, fail)),
+    ...(await quotaChanges(admin, file.quotas, fail)),
+    ...(await aclChanges(admin, file.acls, fail)),
+  ];
+  for (const { line, validate } of changes)
+    for (const { error } of (await validate?.()) ?? []) if (error !== undefined) fail(line, error.message);
+  return { changes, errors };
+}
+
+function validated(send: (options: { validateOnly: boolean }) => Promise<Outcomes>) {
+  return { validate: () => send({ validateOnly: true }), execute: () => send({ validateOnly: false }) };
+}
+
+async function topicChanges(admin: Admin, topics: ClusterFile["topics"], fail: Fail): Promise<PlannedChange[]> {
+  const found = topics.length === 0 ? [] : await admin.topics.describe(topics.map(({ name }) => name));
+  const changes = topics.map(async (topic, index): Promise<PlannedChange[]> => {
+    const { name, line, isAbsent } = topic;
+    const current = found[index];
+    if (current === undefined || current.error?.code === "UNKNOWN_TOPIC_OR_PARTITION")
+      return isAbsent ? [] : [creationOf(admin, topic)];
+    if (current.error !== undefined) return fail(line, current.error.message);
+    if (!isAbsent) return alterationsOf(admin, topic, current, fail);
+    if (current.isInternal) return fail(line, `${name} is internal, and cannot be deleted`);
+    const execute = () => admin.topics.delete([name]);
+    return [{ action: "delete", type: "topic", name, line, details: [], warnings: ["LOSS: all its records"], execute }];
+  });
+  return (await Promise.all(changes)).flat().toSorted((a, b) => Number(a.action === "delete") - Number(b.action === "delete"));
+}
+
+function creationOf(admin: Admin, { name, line, partitions, replicationFactor, configs }: DeclaredTopic): PlannedChange {
+  const counts = { ...(partitions && { partitions }), ...(replicationFactor && { replicationFactor }) };
+  const set = [...configs].flatMap(([key, value]) => (value === null ? [] : [[key, value] as const]));
+  const details = [["partitions", partitions], ["replication-factor", replicationFactor], ...set]
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => `${key}: ${value}`);
+  const send = validated((options) => admin.topics.create([{ name, ...counts, configs: Object.fromEntries(set) }], options));
+  return { action: "create", type: "topic", name, line, details, warnings: [], ...send };
+}
+
+async function alterationsOf(admin: Admin, topic: DeclaredTopic, current: TopicInfo, fail: Fail): Promise<PlannedChange[]> {
+  const { name, line, partitions = current.partitions.length, replicationFactor } = topic;
+  const common = { action: "change", type: "topic", name, line } as const;
+  const changes: PlannedChange[] = [];
+  const replicas = current.partitions.map((partition) => partition.replicas.length);
+  // Partitions have more replicas while they are reassigned.
+  if (replicationFactor !== undefined && !replicas.includes(replicationFactor))
+    fail(line, `${name} has replication factor ${replicas[0]}, not ${replicationFactor}; samsa reassign changes it`);
+  if (partitions < replicas.length)
+    fail(line, `${name} has ${replicas.length} partitions, and cannot be reduced to ${partitions}`);
+  if (partitions > replicas.length)
+    changes.push({
+      ...common,
+      details: [`partitions: ${replicas.length} -> ${partitions}`],
+      warnings: ["keys move to other partitions, so their order is not kept"],
+      ...validated((options) => admin.topics.addPartitions([{ name, partitions }], options)),
+    });
+  if (topic.configs.size === 0) return changes;
+  const [described] = await admin.configs.describe([{ type: "topic", name }]);
+  if (described?.error !== undefined) return fail(line, described.error.message);
+  const settings = [...topic.configs]
+    .map(([key, value]) => ({ key, value, entry: described?.configs.find((each) => each.name === key) }))
+    .filter(({ key, value, entry }) => {
+      const own = entry?.source === "DYNAMIC_TOPIC_CONFIG" ? entry.value : null;
+      return own === null || value === null ? own !== value : !isDeepStrictEqual(parsed(key, own), parsed(key, value));
+    });
+  if (settings.length === 0) return changes;
+  const set = Object.fromEntries(settings.flatMap(({ key, value }) => (value === null ? [] : [[key, value]])));
+  const remove = settings.filter(({ value }) => value === null).map(({ key }) => key);
+  changes.push({
+    ...common,
+    details: settings.map(({ key, value, entry }) => `${key}: ${entry?.value ?? "absent"} -> ${value ?? "absent"}`),
+    warnings: settings.flatMap(({ key, value, entry }) => lossOf(key, entry?.value ?? "", value ?? inheritedValue(key, entry))),
+    ...validated((options) => admin.configs.alter([{ type: "topic", name, set, remove }], options)),
+  });
+  return changes;
+}
+
+function parsed(key: string, text: string): unknown {
+  return configDefinition("topic").get(key)?.parse(text).value;
+}
+
+const msPerUnit: Readonly<Record<string, number>> = { "log.retention.hours": 3_600_000, "log.retention.minutes": 60_000 };
+
+/** The value that applies without the topic's own. */
+function inheritedValue(key: string, entry: ConfigEntry | undefined): string {
+  const { name = "", value } = entry?.synonyms.find((each) => each.source !== "DYNAMIC_TOPIC_CONFIG" && each.value !== null) ?? {};
+  const unit = msPerUnit[name];
+  if (unit !== undefined) return String(Number(value) * unit);
+  return value ?? configDefinition("topic").get(key)?.defaultText ?? "";
+}
+
+function lossOf(key: string, before: string, after: string): string[] {
+  const limit = (text: string) => (Number(text) < 0 ? Number.POSITIVE_INFINITY : Number(text));
+  const gains = (policy: string) => after.includes(policy) && !before.includes(policy);
+  if ((key === "retention.ms" || key === "retention.bytes") && limit(after) < limit(before))
+    return [`LOSS: records beyond ${key}=${after} are deleted`];
+  if (key === "cleanup.policy" && gains("delete")) return ["LOSS: retention deletes old records"];
+  if (key === "cleanup.policy" && gains("compact")) return ["LOSS: only the latest record of each key is kept"];
+  if (key === "remote.storage.enable" && parsed(key, before) === true && parsed(key, after) !== true)
+    return ["LOSS: the records in remote storage are deleted"];
+  return [];
+}
+
+async function quotaChanges(admin: Admin, quotas: ClusterFile["quotas"], fail: Fail): Promise<PlannedChange[]> {
+  const all = quotas.length === 0 ? [] : await resultOrKafkaError(admin.quotas.describe());
+  if (KafkaError.is(all)) return fail(quotas[0]?.line ?? 1, all.message);
+  const existing = new Map(all.map(({ entity, values }) => [entityText(entity), values]));
+  return quotas.flatMap(({ entity, line, isAbsent, values }): PlannedChange[] => {
+    const name = entityText(entity);
+    const current = existing.get(name) ?? {};
+    const declared = isAbsent ? Object.keys(current).map((key) => [key, null] as const) : [...values];
+    const changed = declared.filter(([key, value]) => (current[key] ?? null) !== value);
+    if (changed.length === 0) return [];
+    const set = Object.fromEntries(changed.flatMap(([key, value]) => (value === null ? [] : [[key, value]])));
+    const remove = changed.filter(([, value]) => value === null).map(([key]) => key);
+    const details = changed.map(([key, value]) => `${key}: ${current[key] ?? "absent"} -> ${value ?? "absent"}`);
+    const action = isAbsent ? "delete" : existing.has(name) ? "change" : "create";
+    const send = validated((options) => admin.quotas.alter([{ entity, set, remove }], options));
+    return [{ action, type: "quota", name, line, details, warnings: [], ...send }];
+  });
+}
+
+async function aclChanges(admin: Admin, acls: ClusterFile["acls"], fail: Fail): Promise<PlannedChange[]> {
+  const all = acls.length === 0 ? [] : await resultOrKafkaError(admin.acls.list());
+  if (KafkaError.is(all)) return fail(acls[0]?.line ?? 1, all.message);
+  const existing = new Set(all.map(aclText));
+  return acls
+    .filter(({ acl, isAbsent }) => existing.has(aclText(acl)) === isAbsent)
+    .toSorted((a, b) => Number(a.isAbsent) - Number(b.isAbsent))
+    .map(({ acl, line, isAbsent }) => ({
+      ...{ name: aclText(acl), line, details: [], warnings: [] },
+      type: "acl",
+      action: isAbsent ? "delete" : "create",
+      execute: () => (isAbsent ? admin.acls.delete([acl]) : admin.acls.create([acl])),
+    }));
+}

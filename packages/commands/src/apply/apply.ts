@@ -1,0 +1,104 @@
+/** `samsa apply`: makes topics, ACLs and quotas match a file, after showing the plan. `--export` writes the file. */
+import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { type Command, Option } from "commander";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
+import { StartError } from "../calling/start-error.ts";
+import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
+import { textOfFile } from "../properties/file-text.ts";
+import { promptForConfirmation } from "../terminal/confirm.ts";
+import { print, resultOrKafkaError } from "../terminal/output.ts";
+import { withoutControls } from "../terminal/readable.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { type PlannedChange, planChanges } from "./apply-plan.ts";
+import { parseClusterFile } from "./cluster-file.ts";
+import { exportCluster } from "./export-cluster.ts";
+import type { LineError } from "./yaml-reader.ts";
+
+interface ApplyOptions extends ClusterOptions {
+  readonly yes?: true;
+  readonly dryRun?: true;
+  readonly export?: true;
+}
+
+const fileBytesMax = 16 * 1024 * 1024;
+const signs = { create: "+", change: "~", delete: "-" };
+
+export function define(command: Command, terminal: Terminal): void {
+  command
+    .argument("[file]", "a YAML file with topics, acls and quotas")
+    .option("--yes", "apply the plan without a confirmation; with --export, replace an existing file")
+    .option("--dry-run", "only show the plan")
+    .addOption(new Option("--export", "write the file from the cluster; without a file, print it").conflicts(["dryRun", "json"]));
+  addClusterOptions(command);
+  addOutputOptions(command);
+  command.action(async (path: string | undefined, options: ApplyOptions) => {
+    if (options.export) return exportTo(terminal, path, options);
+    if (path === undefined) throw new StartError("Missing file. Usage: samsa apply FILE, or samsa apply FILE --export");
+    const file = parseClusterFile(readText(path));
+    let isReported = false;
+    await withKafka(options, async (kafka) => {
+      const { changes, errors } = await planChanges(kafka.admin(), file);
+      isReported = true;
+      if (errors.length > 0) return reportErrors(terminal, path, errors, options);
+      await apply(terminal, changes, options);
+    }).catch((error: unknown) => {
+      // The file's own errors can be corrected without a cluster.
+      if (!isReported && file.errors.length > 0) reportErrors(terminal, path, file.errors, options);
+      throw error;
+    });
+  });
+}
+
+function readText(path: string): string {
+  const absolute = resolveFromCallerDirectory(path);
+  const status = statSync(absolute, { throwIfNoEntry: false });
+  if (status === undefined || status.isDirectory()) throw new StartError(`${path} is not a file.`);
+  if (status.size > fileBytesMax) throw new StartError(`${path} is larger than ${fileBytesMax} bytes.`);
+  const text = textOfFile(readFileSync(absolute), "utf-8");
+  const invalidAt = text.indexOf("\ufffd");
+  if (invalidAt < 0) return text;
+  throw new StartError(`${path}:${text.slice(0, invalidAt).split("\n").length}: The text is not valid UTF-8. Save the file as UTF-8.`);
+}
+
+function reportErrors(terminal: Terminal, path: string, errors: readonly LineError[], options: ApplyOptions): void {
+  const sorted = errors.toSorted((a, b) => a.line - b.line);
+  print(terminal, options, { changes: [], appliedCount: 0, errors: sorted }, () => "");
+  for (const { line, message } of sorted) terminal.writeError(`${path}:${line}: ${withoutControls(message)}`);
+  terminal.writeError("Nothing was changed.");
+}
+
+async function apply(terminal: Terminal, changes: readonly PlannedChange[], options: ApplyOptions): Promise<void> {
+  const plan = changes.flatMap(({ action, type, name, details, warnings }) =>
+    [`${signs[action]} ${type} ${name}`, ...[...details, ...warnings].map((line) => `    ${line}`)].map(withoutControls),
+  );
+  if (!options.json) terminal.write(`${plan.join("\n") || "The cluster matches the file."}\n`);
+  else if (terminal.isTyped && !options.yes) for (const line of plan) terminal.writeMessage(line);
+  const errors: LineError[] = [];
+  let appliedCount = 0;
+  if (changes.length > 0 && !options.dryRun) {
+    const isConfirmed = options.yes ?? (await promptForConfirmation(terminal, "Apply these changes?"));
+    if (!isConfirmed) terminal.writeError(`Nothing was changed.${terminal.isTyped ? "" : " --yes applies the plan."}`);
+    for (const { line, execute } of isConfirmed ? changes : []) {
+      const outcomes = await resultOrKafkaError(execute());
+      const error = "code" in outcomes ? outcomes : outcomes.find((each) => each.error !== undefined)?.error;
+      if (error !== undefined) {
+        errors.push({ line, message: error.message });
+        terminal.writeError(`Line ${line}: ${error.message}\nStopped after ${appliedCount} of ${changes.length} changes.`);
+        break;
+      }
+      appliedCount++;
+    }
+  }
+  const isDone = appliedCount > 0 && errors.length === 0;
+  print(terminal, options, { changes, appliedCount, errors }, () => (isDone ? `Changes applied: ${appliedCount}.\n` : ""));
+}
+
+async function exportTo(terminal: Terminal, path: string | undefined, options: ApplyOptions): Promise<void> {
+  const text = await withKafka(options, (kafka) => exportCluster(kafka.admin()));
+  if (path === undefined) return terminal.write(text);
+  const absolute = resolveFromCallerDirectory(path);
+  if (!options.yes && statSync(absolute, { throwIfNoEntry: false }) !== undefined)
+    throw new StartError(`${path} exists. --yes replaces it, with its comments.`);
+  writeFileSync(absolute, text);
+  terminal.writeMessage(`Exported to ${path}.`);
+}

@@ -1,0 +1,149 @@
+/** The requests of backups and restores that the admin client does not have. */
+import { type Admin, type Kafka, KafkaError, type TopicPartition } from "@samsa/client";
+import { type Cluster, Deadline } from "@samsa/client/internals";
+import { lastBackupKey, retentionResumeKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { configResourceType, type Encodable, errorCode, type MessageCodec } from "@samsa/protocol";
+import { exportMetadataRequest } from "@samsa/protocol/messages/export-metadata-request";
+import { type ExportMetadataResponse, exportMetadataResponse } from "@samsa/protocol/messages/export-metadata-response";
+import { StartError } from "../calling/start-error.ts";
+import type { ClusterOptions } from "../cluster-command/connection.ts";
+import type { Manifest, ResourceSettings, Settings, TopicMetadata } from "./manifest.ts";
+
+export interface ExportedMetadata
+  extends Pick<Manifest, "clusterId" | "nextProducerId" | "topicDefaults" | "settings" | "credentials"> {
+  readonly hasRemoteStorage: boolean;
+  readonly topics: readonly TopicMetadata[];
+  /** The ids of the backups from which topics are being restored, by topic. */
+  readonly unfinishedRestores: ReadonlyMap<string, string>;
+}
+
+interface Api<Request, Response> {
+  readonly request: MessageCodec<Request>;
+  readonly response: MessageCodec<Response>;
+}
+
+interface ErrorResponse {
+  readonly errorCode: number;
+  readonly errorMessage?: string | null;
+}
+
+const exportApi = { request: exportMetadataRequest, response: exportMetadataResponse };
+/** Their content is saved as offsets of groups and as records, or only makes sense in its own cluster. */
+const brokersOwnTopics = /^__(?:consumer_offsets|transaction_state|share_group_state|remote_log_metadata)$/;
+const notPortableKeys: ReadonlySet<string> = new Set([
+  ...[lastBackupKey, retentionResumeKey, unfinishedRestoreKey],
+  ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
+]);
+
+export class BackupClient {
+  readonly kafka: Kafka;
+  readonly admin: Admin;
+  readonly cluster: Cluster;
+  readonly timeoutMs: number;
+
+  constructor(kafka: Kafka, { timeout = 0 }: ClusterOptions) {
+    this.kafka = kafka;
+    this.admin = kafka.admin();
+    this.cluster = kafka.cluster;
+    this.timeoutMs = timeout;
+  }
+
+  deadline(): Deadline {
+    return new Deadline(this.cluster.world.clock, this.timeoutMs);
+  }
+
+  async brokers(): Promise<number[]> {
+    await this.cluster.refresh(this.deadline());
+    return [...this.cluster.metadata.brokers.keys()];
+  }
+
+  /** Rejects with `StartError` unless all brokers have the APIs for backups. */
+  async supportingBrokers(): Promise<number[]> {
+    const brokers = await this.brokers();
+    for (const broker of brokers)
+      if (!(await this.cluster.connection({ broker }, this.deadline())).offers(exportApi))
+        throw new StartError(
+          `Broker ${broker} runs Apache Kafka or an earlier Samsa. Backups need this version of Samsa on all brokers.`,
+        );
+    return brokers;
+  }
+
+  /** Retries temporary errors, and rejects with any other. */
+  send<Request, Response extends ErrorResponse>(
+    what: string,
+    target: number | TopicPartition,
+    api: Api<Request, Response>,
+    message: Encodable<Request>,
+  ): Promise<Response> {
+    const deadline = this.deadline();
+    return this.cluster.persist(what, deadline, async () => {
+      const broker = typeof target === "number" ? target : await this.leaderOf(target, deadline);
+      const response = await this.cluster.send({ broker }, api, () => message, { deadline });
+      if (response.errorCode === errorCode.NONE) return response;
+      const error = KafkaError.ofCode(response.errorCode, what, response.errorMessage);
+      if (error.code !== "CLUSTER_AUTHORIZATION_FAILED") throw error;
+      throw new StartError(`${error.message}\nUse a super user, or one with the permissions in docs/backups.md.`);
+    });
+  }
+
+  async leaderOf({ topic, partition }: TopicPartition, deadline: Deadline): Promise<number> {
+    await this.cluster.topic(topic, deadline);
+    if (this.cluster.isOld) await this.cluster.refresh(deadline);
+    const leader = this.cluster.metadata.topics.get(topic)?.partitions[partition]?.leader ?? -1;
+    if (leader < 0) throw KafkaError.ofCode(errorCode.LEADER_NOT_AVAILABLE, `finding ${topic}-${partition}`);
+    return leader;
+  }
+
+  async exportMetadata(broker: number): Promise<ExportedMetadata> {
+    return metadataOf(await this.send("reading the metadata", broker, exportApi, {}));
+  }
+
+  /** Resolves to undefined if the cluster has no authorizer. */
+  acls(): Promise<Manifest["acls"] | undefined> {
+    return this.admin.acls.list().catch((error: unknown) => {
+      if (KafkaError.is(error) && error.code === "SECURITY_DISABLED") return undefined;
+      throw error;
+    });
+  }
+}
+
+/** Throws the first error. */
+export function allSucceeded<Each extends { readonly error?: KafkaError | undefined }>(
+  outcomes: readonly Each[],
+): Exclude<Each, { readonly error: KafkaError }>[] {
+  for (const { error } of outcomes) if (error !== undefined) throw error;
+  return outcomes as Exclude<Each, { readonly error: KafkaError }>[];
+}
+
+function metadataOf({ clusterId, hasRemoteStorage, configs, ...response }: ExportMetadataResponse): ExportedMetadata {
+  const settingsOf = (entries: readonly { name: string; value: string }[] = []): Settings =>
+    Object.fromEntries(entries.filter(({ name }) => !notPortableKeys.has(name)).map(({ name, value }) => [name, value]));
+  const byResource = (type: keyof typeof configResourceType) =>
+    Map.groupBy(
+      configs.filter(({ resourceType }) => resourceType === configResourceType[type]),
+      ({ resourceName }) => resourceName,
+    );
+  const topicDefaults = settingsOf(response.topicDefaults);
+  const ofTopics = byResource("topic");
+  const unfinished = configs.filter(({ name, value }) => name === unfinishedRestoreKey && value !== "");
+  return {
+    ...{ clusterId, hasRemoteStorage, topicDefaults, nextProducerId: Number(response.nextProducerId) },
+    unfinishedRestores: new Map(unfinished.map(({ resourceName, value }) => [resourceName, value])),
+    topics: response.topics
+      .filter(({ name }) => !brokersOwnTopics.test(name))
+      .map(({ topicId: id, ...topic }) => {
+        const own = settingsOf(ofTopics.get(topic.name));
+        const policy = own["cleanup.policy"] ?? topicDefaults["cleanup.policy"] ?? "";
+        return { ...topic, id, configs: own, isCompacted: policy.includes("compact") };
+      }),
+    settings: (["broker", "group", "client-metrics"] as const).flatMap((type): ResourceSettings[] =>
+      Array.from(byResource(type), ([name, entries]) => ({ type, name, configs: settingsOf(entries) })),
+    ),
+    credentials: response.credentials.map(({ salt, storedKey, serverKey, ...credential }) => ({
+      ...credential,
+      salt: salt.toString("base64"),
+      storedKey: storedKey.toString("base64"),
+      serverKey: serverKey.toString("base64"),
+    })),
+  };
+}

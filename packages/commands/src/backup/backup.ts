@@ -1,0 +1,174 @@
+/** `samsa backup`: copies what is new in the cluster to a folder or a bucket. */
+import { KafkaError } from "@samsa/client";
+import { lastBackupKey } from "@samsa/metadata/configuration";
+import { randomUuid } from "@samsa/protocol";
+import type { Command } from "commander";
+import { StartError } from "../calling/start-error.ts";
+import {
+  addClusterOptions,
+  addOutputOptions,
+  type ClusterOptions,
+  parseWholeNumber,
+  withKafka,
+} from "../cluster-command/connection.ts";
+import { print } from "../terminal/output.ts";
+import { readableSize } from "../terminal/readable.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { BackupClient } from "./backup-client.ts";
+import { BackupLocation } from "./backup-location.ts";
+import { BrokerHolds } from "./broker-holds.ts";
+import { type CopyContext, copyPartition } from "./copy-partition.ts";
+import { type Manifest, type PartitionBackup, sizeOf, type TopicBackup } from "./manifest.ts";
+import { offsetsAt, type Snapshot, takeSnapshot } from "./snapshot.ts";
+import { Transfer } from "./transfer.ts";
+
+interface BackupOptions extends ClusterOptions {
+  readonly keep?: number;
+  readonly full?: true;
+  readonly force?: true;
+}
+
+export function define(command: Command, terminal: Terminal): void {
+  command
+    .argument("<location>", "a folder, or s3://BUCKET/PREFIX")
+    .option("--keep <count>", "afterwards delete all but this many backups (default: keep all)", parseWholeNumber)
+    .option("--full", "copy all records again")
+    .option("--force", "continue in a location that has the backups of another cluster");
+  addClusterOptions(command);
+  addOutputOptions(command);
+  command.action((location: string, options: BackupOptions) => {
+    if (options.keep !== undefined && options.keep < 1) throw new StartError("--keep must be at least 1.");
+    return withKafka(options, (kafka) => backUp(terminal, new BackupClient(kafka, options), location, options), {
+      clientId: "samsa-backup",
+    });
+  });
+}
+
+async function backUp(terminal: Terminal, client: BackupClient, url: string, options: BackupOptions): Promise<void> {
+  const { world } = client.cluster;
+  const location = new BackupLocation(world, url);
+  const warnings: string[] = [];
+  const warn = (text: string): void => {
+    warnings.push(text);
+    terminal.writeMessage(text);
+  };
+  const previous = await previousBackup(client, location, options, warn);
+  location.createFolder();
+  const backup = { number: previous.number + 1, id: randomUuid(world.random.bytes(16)) };
+  const context = { client, location, backup, warn, stored: await location.recordsObjects(), leaders: new Set<number>() };
+  const holds = new BrokerHolds(client, backup.id);
+  let manifest: Manifest;
+  let copiedBytes: number;
+  try {
+    await holds.begin();
+    const snapshot = await takeSnapshot(client, holds);
+    void holds.keepRenewing();
+    const { clusterId, nextProducerId, topicDefaults, settings, credentials, unfinishedRestores } = snapshot.metadata;
+    for (const topic of unfinishedRestores.keys()) warn(`${topic} is left out, because its restore is not finished.`);
+    const access = { credentials, acls: (await client.acls()) ?? [], quotas: await client.admin.quotas.describe() };
+    const left = () => `; ${holds.pendingTopics?.size} of ${snapshot.topics.length} topics are left`;
+    const transfer = new Transfer(terminal, world.clock, "Copying", left);
+    const topics = await copyTopics({ ...context, transfer }, holds, snapshot, options.full ? [] : previous.topics);
+    const { timestamp, groups } = snapshot;
+    manifest = { ...backup, clusterId, timestamp, nextProducerId, topicDefaults, settings, ...access, groups, topics };
+    copiedBytes = transfer.bytes;
+  } finally {
+    await holds.release();
+  }
+  await location.writeManifest(manifest);
+  const set = { [lastBackupKey]: String(Math.floor(manifest.timestamp)) };
+  const [recorded] = await client.admin.configs.alter([{ type: "broker", name: "", set }]);
+  if (recorded?.error !== undefined) warn(`samsa health does not learn of this backup: ${recorded.error.message}`);
+  const deletedBackups = await location.prune(backup.number, options.keep ?? Number.MAX_SAFE_INTEGER).catch((error) => {
+    terminal.writeError(`The backup is complete, but older objects were not deleted: ${error.message}`);
+    return 0;
+  });
+  const result = {
+    ...{ backup: backup.number, location: location.url, timestamp: manifest.timestamp },
+    ...{ topics: manifest.topics.length, groups: manifest.groups.length },
+    ...{ sizeInBytes: sizeOf(manifest.topics), copiedBytes, deletedBackups, warnings },
+  };
+  print(terminal, options, result, () => {
+    const deleted = deletedBackups === 0 ? "" : ` Older backups deleted: ${deletedBackups}.`;
+    const sizes = `${readableSize(result.sizeInBytes)}, of which ${readableSize(copiedBytes)} were copied`;
+    return `Backup ${backup.number} in ${location.url} is complete. Topics: ${result.topics}, groups: ${result.groups}, records: ${sizes}.${deleted}\n`;
+  });
+}
+
+/** An empty cluster that replaces a lost one must not push the backups of that one out. */
+async function previousBackup(
+  client: BackupClient,
+  location: BackupLocation,
+  { force }: BackupOptions,
+  warn: (text: string) => void,
+): Promise<Pick<Manifest, "number" | "topics">> {
+  const { clusterId } = await client.admin.cluster.describe();
+  const numbers = await location.numbers();
+  const number = numbers.at(-1) ?? 0;
+  for (const each of numbers.toReversed()) {
+    const manifest = await location.readManifest(each);
+    if (manifest === undefined) {
+      warn(`${location.manifestUrl(each)} is damaged, so all records are copied again.`);
+      continue;
+    }
+    if (manifest.clusterId !== clusterId && force !== true)
+      throw new StartError(
+        `${location.url} has the backups of cluster ${manifest.clusterId}, and this is cluster ${clusterId}. Use another location, or --force to continue there.`,
+      );
+    return each === number ? manifest : { number, topics: [] };
+  }
+  return { number, topics: [] };
+}
+
+/** Compacted topics come first, because only they depend on holds that last. */
+async function copyTopics(
+  context: CopyContext,
+  holds: BrokerHolds,
+  { topics }: Snapshot,
+  previousTopics: readonly TopicBackup[],
+): Promise<TopicBackup[]> {
+  const { client, transfer } = context;
+  const previousById = new Map(previousTopics.map((topic) => [topic.id, topic]));
+  const startOffsets = await offsetsAt(client, topics, "earliest");
+  const pending = new Set(topics.map(({ name }) => name));
+  holds.pendingTopics = pending;
+  const deleted = new Set<string>();
+  const copies = topics.map(({ endOffsets, ...topic }) => {
+    const previous = previousById.get(topic.id);
+    const partitions = new Map<number, PartitionBackup>();
+    const sources = endOffsets.map((endOffset, partition) => ({
+      ...{ topic, partition, endOffset, partitions, startOffset: startOffsets.get(topic.id)?.[partition] ?? 0 },
+      previous: previous?.isCompacted === topic.isCompacted ? previous.partitions[partition] : undefined,
+    }));
+    return { topic, partitions, sources };
+  });
+  for (const isCompacted of [true, false]) {
+    const sources = copies.filter(({ topic }) => topic.isCompacted === isCompacted).flatMap((copy) => copy.sources);
+    await transfer.each(sources, async (source) => {
+      const { topic, partitions } = source;
+      if (deleted.has(topic.name)) return;
+      try {
+        partitions.set(source.partition, await copyPartition(context, source));
+      } catch (error) {
+        if (!KafkaError.is(error) || (await exists(holds, topic.id))) throw error;
+        deleted.add(topic.name);
+      }
+      if (!isCompacted && partitions.size === topic.partitionCount) pending.delete(topic.name);
+    });
+    if (!isCompacted) break;
+    await holds.confirm(context.leaders);
+    for (const { topic } of sources) pending.delete(topic.name);
+  }
+  for (const name of deleted) context.warn(`${name} is left out, because it was deleted during the backup.`);
+  return copies
+    .filter(({ topic }) => !deleted.has(topic.name))
+    .map(({ topic, partitions, sources }) => ({
+      ...topic,
+      partitions: sources.map(({ partition }) => partitions.get(partition) as PartitionBackup),
+    }));
+}
+
+async function exists(holds: BrokerHolds, topicId: string): Promise<boolean> {
+  await holds.renew();
+  return (await holds.exportMetadata()).topics.some(({ id }) => id === topicId);
+}

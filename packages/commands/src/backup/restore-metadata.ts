@@ -1,0 +1,96 @@
+/** Restores what is not a topic: settings, groups, users, quotas and ACLs. What the cluster already has is kept. */
+import { isDeepStrictEqual } from "node:util";
+import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
+import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
+import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
+import type { GroupBackup, Manifest } from "./manifest.ts";
+import { shortList } from "./restore-plan.ts";
+
+const api = { request: restoreMetadataRequest, response: restoreMetadataResponse };
+/** Far below the 10,000 records that controllers write for one request. */
+const itemsPerRequest = 1000;
+
+type Warn = (text: string) => void;
+
+/** Resolves with the first of `count` producer ids that the cluster never gives to a producer. */
+export async function reserveProducerIds(client: BackupClient, count: number): Promise<number> {
+  const [broker = -1] = await client.brokers();
+  const response = await client.send("reserving producer ids", broker, api, { producerIdCount: count });
+  return Number(response.firstProducerId);
+}
+
+/** A setting that is refused does not stop the restore: it may name files or listeners of the old machines. */
+export async function restoreSettings(
+  { admin }: BackupClient,
+  settings: Manifest["settings"],
+  target: ExportedMetadata,
+  warn: Warn,
+): Promise<void> {
+  for (const { type, name, configs } of settings) {
+    const title = type === "broker" && name === "" ? "all brokers" : `${type} ${name}`;
+    const keys = Object.keys(configs);
+    if (keys.length === 0) continue;
+    if (type === "broker" && name !== "") {
+      warn(`Settings of single brokers are not restored. Broker ${name} had: ${shortList(keys)}.`);
+      continue;
+    }
+    const present = target.settings.find((each) => each.type === type && each.name === name)?.configs ?? {};
+    const differing = keys.filter((key) => Object.hasOwn(present, key) && present[key] !== configs[key]);
+    if (differing.length > 0) warn(`For ${title}, the cluster keeps its own values of ${shortList(differing)}.`);
+    const missing = Object.entries(configs).filter(([key]) => !Object.hasOwn(present, key));
+    if (missing.length === 0) continue;
+    const [all] = await admin.configs.alter([{ type, name, set: Object.fromEntries(missing) }]);
+    for (const [key, value] of all?.error === undefined ? [] : missing) {
+      const [one] = await admin.configs.alter([{ type, name, set: { [key]: value } }]);
+      if (one?.error?.retriable) throw one.error;
+      if (one?.error !== undefined) warn(`${key} is not restored: ${one.error.message}`);
+    }
+  }
+}
+
+export async function restoreGroup(client: BackupClient, { groupId, isShareGroup, offsets }: GroupBackup): Promise<void> {
+  const { admin, cluster } = client;
+  const startOffsets = offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
+  await cluster.persist(`restoring group ${groupId}`, client.deadline(), async () => {
+    if (isShareGroup) allSucceeded(await admin.shareGroups.alterOffsets(groupId, startOffsets));
+    else allSucceeded(await admin.groups.alterOffsets(groupId, offsets));
+  });
+}
+
+export async function restoreAccess(
+  client: BackupClient,
+  { credentials, quotas, acls }: Pick<Manifest, "credentials" | "quotas" | "acls">,
+  target: ExportedMetadata,
+  warn: Warn,
+): Promise<void> {
+  const { admin } = client;
+  // A user who has a password here must not get the old one for another mechanism.
+  const present = Map.groupBy(target.credentials, ({ name }) => name);
+  const kept = credentials.filter((saved) => present.get(saved.name)?.some((each) => each.salt === saved.salt) === false);
+  const keptNames = [...new Set(kept.map(({ name }) => name))];
+  if (kept.length > 0) warn(`These users exist, and keep their current passwords: ${shortList(keptNames)}.`);
+  const [broker = -1] = await client.brokers();
+  for (const some of inChunks(credentials.filter(({ name }) => !present.has(name))))
+    await client.send("restoring users", broker, api, {
+      credentials: some.map(({ salt, storedKey, serverKey, ...credential }) => ({
+        ...credential,
+        salt: Buffer.from(salt, "base64"),
+        storedKey: Buffer.from(storedKey, "base64"),
+        serverKey: Buffer.from(serverKey, "base64"),
+      })),
+    });
+  const presentQuotas = await admin.quotas.describe();
+  const changes = quotas.map(({ entity, values }) => {
+    const own = presentQuotas.find((each) => isDeepStrictEqual(each.entity, entity))?.values;
+    const set = { ...values, ...own };
+    if (!isDeepStrictEqual(set, { ...own, ...values })) warn(`The cluster keeps its own quotas of ${JSON.stringify(entity)}.`);
+    return { entity, set };
+  });
+  for (const some of inChunks(changes)) allSucceeded(await admin.quotas.alter(some));
+  for (const some of inChunks(acls)) allSucceeded(await admin.acls.create(some));
+}
+
+export function inChunks<Item>(items: readonly Item[]): Item[][] {
+  const length = Math.ceil(items.length / itemsPerRequest);
+  return Array.from({ length }, (_, index) => items.slice(index * itemsPerRequest, (index + 1) * itemsPerRequest));
+}

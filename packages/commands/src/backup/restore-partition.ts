@@ -1,0 +1,91 @@
+/**
+ * Writes the batches of one partition to its leader, at their offsets.
+ *
+ * Invariants: the log ends at or above the end offset of the backup; no transaction stays open; every producer id is
+ * in the range that was reserved for the restore, so that no batch of a later producer counts as a duplicate.
+ */
+import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
+import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
+import { buildControlBatch, buildRecordBatch, recordBatch, storedBatches } from "@samsa/protocol/records";
+import type { BackupClient } from "./backup-client.ts";
+import type { BackupLocation } from "./backup-location.ts";
+import type { PartitionBackup } from "./manifest.ts";
+import type { Transfer } from "./transfer.ts";
+
+export interface RestoreContext {
+  readonly client: BackupClient;
+  readonly location: BackupLocation;
+  readonly transfer: Transfer;
+  /** Added to each producer id; 0 in a cluster that has not given out any. */
+  readonly firstProducerId: number;
+}
+
+export interface PartitionToRestore extends PartitionBackup {
+  readonly topic: string;
+  /** The id of the new topic. */
+  readonly topicId: string;
+  readonly partition: number;
+  readonly connectorsToPause: readonly string[];
+}
+
+const api = { request: restoreRecordsRequest, response: restoreRecordsResponse };
+const pausedState = JSON.stringify({ state: "PAUSED", "state.v2": "PAUSED" });
+
+/** Resolves with the number of transactions that were open, and are aborted. */
+export async function restorePartition(context: RestoreContext, saved: PartitionToRestore): Promise<number> {
+  const { client, location, transfer, firstProducerId } = context;
+  const { topic, topicId, partition, startOffset } = saved;
+  let endOffset = 0;
+  const send = async (batches: Buffer, nextOffset: number, logStartOffset = -1): Promise<void> => {
+    const position = { topicId, partitionIndex: partition, previousEndOffset: endOffset, logStartOffset };
+    await client.send(`restoring ${topic}-${partition}`, saved, api, { ...position, timeoutMs: client.timeoutMs, batches });
+    endOffset = nextOffset;
+  };
+  /** The epochs of the producers with an open transaction. */
+  const open = new Map<number, number>();
+  for (const object of saved.objects) {
+    const batches = await location.readRecords(object, topic);
+    let deletedBytes = 0;
+    let nextOffset = endOffset;
+    for (const { bytes, lastOffset, isLegacy } of storedBatches(batches)) {
+      if (lastOffset < startOffset) deletedBytes += bytes.length;
+      else {
+        nextOffset = lastOffset + 1;
+        if (!isLegacy) prepareBatch(bytes, firstProducerId, open);
+      }
+    }
+    await send(batches.subarray(deletedBytes), nextOffset);
+    transfer.add(batches.length);
+  }
+  const timestamp = Math.floor(client.cluster.world.clock.nowMs());
+  const last: Buffer[] = [];
+  // A batch without records, as compaction leaves them, moves the end of the log.
+  if (endOffset < saved.endOffset)
+    last.push(buildRecordBatch({ records: [], baseOffset: saved.endOffset - 1, lastOffsetDelta: 0 }));
+  let baseOffset = saved.endOffset;
+  for (const [producerId, producerEpoch] of open) {
+    const records = [{ type: "ABORT", message: { coordinatorEpoch: 0 } }] as const;
+    const producer = { producerId, producerEpoch, isTransactional: true };
+    last.push(buildControlBatch({ records, timestamp, baseOffset: baseOffset++, ...producer }));
+  }
+  for (const name of saved.connectorsToPause) {
+    const records = [{ timestamp, key: Buffer.from(`target-state-${name}`), value: Buffer.from(pausedState) }];
+    last.push(buildRecordBatch({ records, baseOffset: baseOffset++ }));
+  }
+  await send(Buffer.concat(last), baseOffset, startOffset);
+  return open.size;
+}
+
+function prepareBatch(batch: Buffer, firstProducerId: number, open: Map<number, number>): void {
+  const savedId = recordBatch.producerId(batch, 0);
+  if (savedId < 0) return;
+  const producerId = savedId + firstProducerId;
+  if (firstProducerId > 0) {
+    recordBatch.setProducerId(batch, 0, producerId);
+    recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
+  }
+  if (!recordBatch.isTransactional(batch, 0)) return;
+  if (!recordBatch.isControl(batch, 0)) open.set(producerId, recordBatch.producerEpoch(batch, 0));
+  // Compaction can leave a control batch without its marker.
+  else if (recordBatch.recordCount(batch, 0) > 0) open.delete(producerId);
+}

@@ -1,0 +1,185 @@
+/** Decides what a restore writes, and refuses it before the first write if the cluster or the backup does not allow it. */
+import type { TopicToCreate } from "@samsa/client";
+import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { recordBatch, storedBatches } from "@samsa/protocol/records";
+import { StartError } from "../calling/start-error.ts";
+import { readableSize } from "../terminal/readable.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
+import type { BackupLocation } from "./backup-location.ts";
+import { type GroupBackup, type Manifest, type Settings, sizeOf, type TopicBackup } from "./manifest.ts";
+import { Transfer } from "./transfer.ts";
+
+export interface RestoreSelection {
+  readonly topics?: readonly string[];
+  readonly withoutSchemas?: true;
+  readonly withoutGroups?: true;
+  readonly withoutAcls?: true;
+}
+
+export interface PlannedTopic {
+  readonly saved: TopicBackup;
+  readonly creation: TopicToCreate & { readonly configs: Settings };
+}
+
+export interface RestorePlan {
+  readonly target: ExportedMetadata;
+  readonly topics: readonly PlannedTopic[];
+  /** The schemas that are added to those that the cluster has. */
+  readonly schemasToMerge: TopicBackup | undefined;
+  readonly groups: readonly GroupBackup[];
+  readonly warnings: readonly string[];
+}
+
+const schemasTopic = "_schemas";
+/** With other defaults, the new cluster would delete, refuse or change records. */
+const pinnedKeys = [
+  ...["cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms"],
+  ...["max.message.bytes", "message.timestamp.type", "min.insync.replicas"],
+];
+const remoteStorageKey = /^(?:remote|local\.retention)\./;
+
+export async function planRestore(
+  client: BackupClient,
+  manifest: Manifest,
+  selection: RestoreSelection,
+): Promise<RestorePlan> {
+  const brokers = await client.supportingBrokers();
+  const target = await client.exportMetadata(brokers[0] ?? -1);
+  const existing = new Map(
+    target.topics.filter(({ name }) => target.unfinishedRestores.get(name) !== manifest.id).map(({ name, id }) => [name, id]),
+  );
+  const schemas = selection.withoutSchemas ? undefined : manifest.topics.find(({ name }) => name === schemasTopic);
+  const saved = selectedTopics(manifest, selection.topics).filter(({ name }) => name !== schemasTopic);
+  if (schemas !== undefined && !existing.has(schemasTopic)) saved.unshift(schemas);
+  refuseExisting(saved.map(({ name }) => name).filter((name) => existing.has(name)));
+  const warnings: string[] = [];
+  const topics = saved.map((topic) => ({ saved: topic, creation: creationOf(topic, manifest, target, brokers.length) }));
+  const warnOf = (text: string, isAffected: (topic: PlannedTopic) => boolean): void => {
+    const names = topics.filter(isAffected).map(({ creation }) => creation.name);
+    if (names.length > 0) warnings.push(`${text}: ${shortList(names)}.`);
+  };
+  warnOf("The cluster has too few brokers, so these topics get fewer replicas", (topic) => topic.saved.replicationFactor > brokers.length);
+  if (!target.hasRemoteStorage)
+    warnOf("The cluster has no remote storage, so these topics keep all records on its disks", (topic) => topic.saved.configs["remote.storage.enable"] === "true");
+  const fresh = topics.map(({ creation }) => creation).filter(({ name }) => !target.unfinishedRestores.has(name));
+  for (const creations of inRequests(fresh)) allSucceeded(await client.admin.topics.create(creations, { validateOnly: true }));
+  const hasAcls = selection.topics === undefined && !selection.withoutAcls && manifest.acls.length > 0;
+  if (hasAcls && (await client.acls()) === undefined)
+    throw new StartError(
+      "The backup has ACLs, but the cluster has no authorizer. Set authorizer.class.name, or restore with --without-acls.",
+    );
+  const groups = selection.withoutGroups ? [] : await groupsToRestore(client, manifest, saved);
+  // The topic that was backed up has all its schemas, unless they were deleted on purpose.
+  const schemasToMerge = existing.has(schemasTopic) && existing.get(schemasTopic) !== schemas?.id ? schemas : undefined;
+  return { target, topics, schemasToMerge, groups, warnings };
+}
+
+export function selectedTopics({ topics, number }: Manifest, names: readonly string[] | undefined): TopicBackup[] {
+  const missing = names?.filter((name) => !topics.some((topic) => topic.name === name)) ?? [];
+  if (missing.length > 0)
+    throw new StartError(
+      `Backup ${number} does not have ${shortList(missing)}. --list --topics NAME shows the backups with a topic, and --backup NUMBER restores one.`,
+    );
+  return topics.filter(({ name }) => names?.includes(name) ?? true);
+}
+
+function refuseExisting(names: readonly string[]): void {
+  if (names.length === 0) return;
+  const servers = names.some((name) => /^(?:connect-|_samsa-sql-)/.test(name))
+    ? " Connect and SQL create their topics when they start, so start them only after the restore."
+    : "";
+  throw new StartError(
+    `Nothing is restored, because these topics exist: ${shortList(names)}.\nDelete them, or choose others with --topics.${servers}`,
+  );
+}
+
+function creationOf(
+  { name, partitionCount, replicationFactor, configs: own }: TopicBackup,
+  { id, topicDefaults }: Manifest,
+  target: ExportedMetadata,
+  brokerCount: number,
+): PlannedTopic["creation"] {
+  const pinned = Object.entries(topicDefaults).filter(
+    ([key, value]) => pinnedKeys.includes(key) && value !== target.topicDefaults[key],
+  );
+  const kept = Object.entries(own).filter(([key]) => target.hasRemoteStorage || !remoteStorageKey.test(key));
+  const configs = Object.fromEntries([...pinned, ...kept, [unfinishedRestoreKey, id]]);
+  return { name, partitions: partitionCount, replicationFactor: Math.min(replicationFactor, brokerCount), configs };
+}
+
+async function groupsToRestore(
+  { admin }: BackupClient,
+  manifest: Manifest,
+  topics: readonly TopicBackup[],
+): Promise<GroupBackup[]> {
+  const names = new Set(topics.map(({ name }) => name));
+  const groups = manifest.groups
+    .map((group) => ({ ...group, offsets: group.offsets.filter(({ topic }) => names.has(topic)) }))
+    .filter(({ offsets }) => offsets.length > 0);
+  const ids = new Set(groups.map(({ groupId }) => groupId));
+  const active = (await admin.groups.list()).filter(({ groupId, state }) => ids.has(groupId) && !/^(?:empty|dead)$/i.test(state));
+  if (active.length > 0)
+    throw new StartError(
+      `Nothing is restored, because these groups have members: ${shortList(active.map(({ groupId }) => groupId))}.\nStop them, or restore with --without-groups.`,
+    );
+  return groups;
+}
+
+export interface CheckedRecords {
+  /** Above every producer id in the records. */
+  readonly producerIdCount: number;
+  /** The time of the oldest batch, by topic. */
+  readonly oldestTimestamps: ReadonlyMap<string, number>;
+}
+
+/** Reads every object of the topics. Rejects with `StartError` if one is missing or damaged. */
+export async function checkRecords(
+  terminal: Terminal,
+  location: BackupLocation,
+  topics: readonly TopicBackup[],
+): Promise<CheckedRecords> {
+  const total = ` of ${readableSize(sizeOf(topics))}`;
+  const transfer = new Transfer(terminal, location.clock, "Checking", () => total);
+  const objects = topics.flatMap(({ name, partitions }) =>
+    partitions.flatMap((partition) => partition.objects.map((object) => ({ name, object }))),
+  );
+  let producerIdCount = 0;
+  const oldestTimestamps = new Map<string, number>();
+  await transfer.each(objects, async ({ name, object }) => {
+    const batches = await location.readRecords(object, name);
+    let oldest = oldestTimestamps.get(name) ?? Number.POSITIVE_INFINITY;
+    for (const { bytes, isLegacy } of storedBatches(batches)) {
+      oldest = Math.min(oldest, isLegacy ? 0 : Number(recordBatch.maxTimestamp(bytes, 0)));
+      if (!isLegacy) producerIdCount = Math.max(producerIdCount, recordBatch.producerId(bytes, 0) + 1);
+    }
+    oldestTimestamps.set(name, oldest);
+    transfer.add(batches.length);
+  });
+  return { producerIdCount, oldestTimestamps };
+}
+
+/** Controllers write at most 10,000 records for a request: one for each topic, partition and setting. */
+const recordsPerRequestMax = 5000;
+
+export function inRequests(creations: readonly PlannedTopic["creation"][]): PlannedTopic["creation"][][] {
+  const requests: PlannedTopic["creation"][][] = [];
+  let recordsLeft = 0;
+  for (const creation of creations) {
+    const records = 1 + (creation.partitions ?? 1) + Object.keys(creation.configs).length;
+    if (records > recordsLeft) {
+      requests.push([]);
+      recordsLeft = recordsPerRequestMax;
+    }
+    requests.at(-1)?.push(creation);
+    recordsLeft -= records;
+  }
+  return requests;
+}
+
+const listedNamesMax = 10;
+
+export function shortList(names: readonly string[]): string {
+  const more = names.length - listedNamesMax;
+  return names.slice(0, listedNamesMax).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}

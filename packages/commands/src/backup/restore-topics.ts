@@ -1,0 +1,73 @@
+/**
+ * Creates the topics of a restore, and opens them for clients when everything else is written.
+ *
+ * The topics get new ids. Their offsets above the backup will be used for other records, so a sink, a mirror or a table
+ * that knows the old topic must not take the new one for it.
+ */
+import { KafkaError } from "@samsa/client";
+import { retentionResumeKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { configResourceType, errorCode } from "@samsa/protocol";
+import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/incremental-alter-configs-request";
+import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
+import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
+import { inChunks } from "./restore-metadata.ts";
+import { inRequests, type RestorePlan } from "./restore-plan.ts";
+
+const alterApi = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
+const operation = { set: 0, delete: 1 };
+const retentionPauseMsMax = 24 * 60 * 60 * 1000;
+
+/** Replaces the topics that an interrupted restore of this backup has left. Resolves with the new ids by name. */
+export async function createTopics(client: BackupClient, { topics, target }: RestorePlan): Promise<Map<string, string>> {
+  const { admin } = client;
+  const creations = topics.map(({ creation }) => creation);
+  const unfinished = creations.map(({ name }) => name).filter((name) => target.unfinishedRestores.has(name));
+  for (const names of inChunks(unfinished)) allSucceeded(await admin.topics.delete(names));
+  const ids = new Map<string, string>();
+  for (const some of inRequests(creations))
+    for (const { name, id } of allSucceeded(await admin.topics.create(some))) ids.set(name, id);
+  await untilAllBrokersHave(client, (metadata) => metadata.topics.filter(({ name, id }) => ids.get(name) === id).length === ids.size);
+  return ids;
+}
+
+/**
+ * One request opens up to a thousand topics atomically. Resolves with the topics whose retention is paused, because it
+ * would delete restored records before consumers had the time to read them.
+ */
+export async function openTopics(
+  client: BackupClient,
+  { topics, target }: RestorePlan,
+  oldestTimestamps: ReadonlyMap<string, number>,
+): Promise<string[]> {
+  const nowMs = Math.floor(client.cluster.world.clock.nowMs());
+  const paused: string[] = [];
+  const resources = topics.map(({ creation: { name, configs: own } }) => {
+    const settings = { ...target.topicDefaults, ...own };
+    const retentionMs = settings["cleanup.policy"]?.includes("delete") ? Number(settings["retention.ms"]) : -1;
+    const resumeMs = nowMs + Math.min(retentionMs, retentionPauseMsMax);
+    const configs = [{ name: unfinishedRestoreKey, configOperation: operation.delete, value: "" }];
+    if (retentionMs >= 0 && (oldestTimestamps.get(name) ?? nowMs) + retentionMs < resumeMs) {
+      configs.push({ name: retentionResumeKey, configOperation: operation.set, value: String(resumeMs) });
+      paused.push(name);
+    }
+    return { resourceType: configResourceType.topic, resourceName: name, configs };
+  });
+  for (const some of inChunks(resources)) {
+    const deadline = client.deadline();
+    const what = "opening the restored topics";
+    await client.cluster.persist(what, deadline, async () => {
+      const { responses } = await client.cluster.send("any", alterApi, () => ({ resources: some }), { deadline });
+      const failed = responses.find((response) => response.errorCode !== errorCode.NONE);
+      if (failed !== undefined) throw KafkaError.ofCode(failed.errorCode, what, failed.errorMessage);
+    });
+  }
+  await untilAllBrokersHave(client, (metadata) => topics.every(({ saved }) => !metadata.unfinishedRestores.has(saved.name)));
+  return paused;
+}
+
+async function untilAllBrokersHave(client: BackupClient, has: (metadata: ExportedMetadata) => boolean): Promise<void> {
+  await client.cluster.persist("waiting for the brokers' metadata", client.deadline(), async () => {
+    for (const broker of await client.brokers())
+      if (!has(await client.exportMetadata(broker))) throw new KafkaError("TIMED_OUT", `broker ${broker} is behind`);
+  });
+}

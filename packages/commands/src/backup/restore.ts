@@ -1,0 +1,176 @@
+/** `samsa restore`: brings a backup, or some of its topics, into a cluster. It also lists and checks backups. */
+import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
+import { restoreRegistry } from "@samsa/registry/restore";
+import { type Command, Option } from "commander";
+import { isUserFacingError, StartError } from "../calling/start-error.ts";
+import {
+  addClusterOptions,
+  addOutputOptions,
+  type ClusterOptions,
+  parseWholeNumber,
+  withKafka,
+} from "../cluster-command/connection.ts";
+import { print } from "../terminal/output.ts";
+import { readableSize, readableTime } from "../terminal/readable.ts";
+import { table } from "../terminal/table.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { BackupClient } from "./backup-client.ts";
+import { BackupLocation } from "./backup-location.ts";
+import { type Manifest, sizeOf, type TopicBackup } from "./manifest.ts";
+import { reserveProducerIds, restoreAccess, restoreGroup, restoreSettings } from "./restore-metadata.ts";
+import { restorePartition } from "./restore-partition.ts";
+import { checkRecords, planRestore, type RestoreSelection, selectedTopics, shortList } from "./restore-plan.ts";
+import { createTopics, openTopics } from "./restore-topics.ts";
+import { latestValues, runningConnectors } from "./saved-records.ts";
+import { Transfer } from "./transfer.ts";
+
+interface RestoreOptions extends ClusterOptions, RestoreSelection {
+  readonly backup?: number;
+  readonly list?: true;
+  readonly check?: true;
+}
+
+interface RestoreRun {
+  readonly terminal: Terminal;
+  readonly location: BackupLocation;
+  readonly manifest: Manifest;
+  readonly options: RestoreOptions;
+}
+
+/** The old cluster may have given out ids after the backup, to producers that are still running. */
+const producerIdMargin = 1_000_000;
+
+export function define(command: Command, terminal: Terminal): void {
+  const addNames = (text: string, names: readonly string[] = []) => [...names, ...text.split(",").map((name) => name.trim())];
+  command
+    .argument("<location>", "a folder, or s3://BUCKET/PREFIX")
+    .option("--topics <names>", "restore only these comma-separated topics, with their groups and the schemas", addNames)
+    .option("--backup <number>", "the backup to restore (default: the latest)", parseWholeNumber)
+    .option("--list", "list the backups; needs no cluster")
+    .addOption(new Option("--check", "read and check the backup; needs no cluster").conflicts("list"))
+    .option("--without-schemas", "do not restore schemas")
+    .option("--without-groups", "do not restore the offsets of groups")
+    .option("--without-acls", "do not restore ACLs");
+  addClusterOptions(command);
+  addOutputOptions(command);
+  command.action(async (url: string, options: RestoreOptions) => {
+    const location = new BackupLocation(createRealWorld({ logger: silentLogger }), url);
+    if (options.list) return list(terminal, location, options);
+    const run = { terminal, location, options, manifest: await chosenManifest(location, options.backup) };
+    if (options.check) return check(run);
+    return withKafka(options, (kafka) => restore(new BackupClient(kafka, options), run), { clientId: "samsa-restore" });
+  });
+}
+
+async function chosenManifest(location: BackupLocation, requested: number | undefined): Promise<Manifest> {
+  const numbers = await location.numbers();
+  const number = requested ?? numbers.at(-1) ?? 1;
+  if (!numbers.includes(number)) {
+    const hint = numbers.length === 0 ? "The location is wrong, or its first backup has not finished." : "--list shows the backups.";
+    throw new StartError(`${location.manifestUrl(number)} is missing. ${hint}`);
+  }
+  const manifest = await location.readManifest(number);
+  if (manifest !== undefined) return manifest;
+  throw new StartError(`The backup is damaged: ${location.manifestUrl(number)} has a wrong checksum.\n--backup NUMBER restores an older backup.`);
+}
+
+function summaryOf({ number: backup, timestamp, clusterId }: Manifest, topics: readonly TopicBackup[]) {
+  return { backup, timestamp, clusterId, topics: topics.map(({ name }) => name), sizeInBytes: sizeOf(topics) };
+}
+
+async function list(terminal: Terminal, location: BackupLocation, options: RestoreOptions): Promise<void> {
+  const backups: ReturnType<typeof summaryOf>[] = [];
+  for (const number of await location.numbers()) {
+    const manifest = await location.readManifest(number);
+    if (manifest === undefined) terminal.writeError(`${location.manifestUrl(number)} is damaged.`);
+    else if ((options.topics ?? []).every((name) => manifest.topics.some((topic) => topic.name === name)))
+      backups.push(summaryOf(manifest, manifest.topics));
+  }
+  const rows = table(backups, {
+    BACKUP: ({ backup }) => backup,
+    TIME: ({ timestamp }) => readableTime(timestamp),
+    CLUSTER: ({ clusterId }) => clusterId,
+    TOPICS: ({ topics }) => topics.length,
+    SIZE: ({ sizeInBytes }) => readableSize(sizeInBytes),
+  });
+  print(terminal, options, backups, () => rows || `No backups found in ${location.url}.\n`);
+}
+
+async function check({ terminal, location, manifest, options }: RestoreRun): Promise<void> {
+  const topics = selectedTopics(manifest, options.topics);
+  await checkRecords(terminal, location, topics);
+  const text = `Backup ${manifest.number} of ${readableTime(manifest.timestamp)} is intact. Topics: ${topics.length}, records: ${readableSize(sizeOf(topics))}.\n`;
+  print(terminal, options, summaryOf(manifest, topics), () => text);
+}
+
+async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
+  const { terminal, location, manifest, options } = run;
+  const { topics: planned, schemasToMerge } = await planRestore(client, manifest, options);
+  const checked = await checkRecords(terminal, location, [...planned.map(({ saved }) => saved), ...(schemasToMerge ? [schemasToMerge] : [])]);
+  const connectors = new Map<string, string[]>();
+  for (const { saved } of planned) connectors.set(saved.name, await runningConnectors(location, saved));
+  // Again, because the check may have taken hours.
+  const plan = await planRestore(client, manifest, options);
+  const topics = plan.topics.map(({ saved }) => saved);
+  const warnings: string[] = [];
+  const warn = (text: string): void => {
+    warnings.push(text);
+    terminal.writeMessage(text);
+  };
+  for (const text of plan.warnings) warn(text);
+  if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge);
+  const isWhole = options.topics === undefined;
+  const total = ` of ${readableSize(sizeOf(topics))}`;
+  const transfer = new Transfer(terminal, location.clock, "Restoring", () => total);
+  let abortedTransactions = 0;
+  let pausedRetention: string[];
+  try {
+    const ids = await createTopics(client, plan);
+    const firstProducerId = await reserveProducerIds(client, Math.max(checked.producerIdCount, manifest.nextProducerId) + producerIdMargin);
+    const groupIds = new Set(plan.groups.map(({ groupId }) => groupId));
+    const settings = manifest.settings.filter(({ type, name }) => isWhole || (type === "group" && groupIds.has(name)));
+    await restoreSettings(client, settings, plan.target, warn);
+    // Before the records, because a consumer that starts too early would block its group's offsets.
+    await transfer.each(plan.groups, (group) => restoreGroup(client, group));
+    const partitions = topics.flatMap(({ name: topic, partitions: saved }) =>
+      saved.map((each, partition) => ({ ...each, topic, partition, topicId: ids.get(topic) ?? "", connectorsToPause: connectors.get(topic) ?? [] })),
+    );
+    await transfer.each(partitions, async (partition) => {
+      const aborted = await restorePartition({ client, location, transfer, firstProducerId }, partition);
+      abortedTransactions += aborted;
+    });
+    if (isWhole) await restoreAccess(client, { ...manifest, acls: options.withoutAcls ? [] : manifest.acls }, plan.target, warn);
+    pausedRetention = await openTopics(client, plan, checked.oldestTimestamps);
+  } catch (error) {
+    if (!isUserFacingError(error)) throw error;
+    throw new StartError(
+      `${messageOf(error)}\nThe restore is not finished, and its topics stay closed to clients. Repeat it with --backup ${manifest.number}.`,
+    );
+  }
+  const pausedConnectors = [...connectors.values()].flat();
+  const result = { ...summaryOf(manifest, topics), groups: plan.groups.map(({ groupId }) => groupId), abortedTransactions, pausedConnectors, pausedRetention, warnings };
+  print(terminal, options, result, () => {
+    const restored = `Restored backup ${manifest.number} of ${readableTime(manifest.timestamp)}. Topics: ${topics.length}, groups: ${plan.groups.length}, records: ${readableSize(result.sizeInBytes)}.`;
+    return `${[restored, ...nextSteps(topics, pausedConnectors, pausedRetention)].join("\n")}\n`;
+  });
+}
+
+async function mergeSchemas(client: BackupClient, location: BackupLocation, topic: TopicBackup): Promise<void> {
+  const saved = Array.from(await latestValues(location, topic), ([key, value]) => ({ key, value }));
+  const { conflict } = await restoreRegistry(client.kafka, saved);
+  if (conflict !== undefined)
+    throw new StartError(
+      `No topic is restored, because its records might be decoded with wrong schemas: ${conflict}.\nRestore into a cluster without schemas, or with --without-schemas.`,
+    );
+}
+
+function nextSteps(topics: readonly TopicBackup[], connectors: readonly string[], pausedRetention: readonly string[]): string[] {
+  const namesOf = (isAffected: (topic: TopicBackup) => boolean) => topics.filter(isAffected).map(({ name }) => name);
+  const steps: [readonly string[], string][] = [
+    [pausedRetention, "Retention resumes within a day in these topics, and then deletes their expired records unless retention.ms is raised"],
+    [connectors, "These connectors are paused. Their other systems may be ahead of the backup; check that, then run samsa connect resume NAME"],
+    [namesOf(({ name }) => name.endsWith("-changelog")), "Before SQL or a streams application starts, delete its state directory, which may be ahead of these changelogs"],
+    [namesOf(({ configs }) => Boolean(configs["samsa.table.name"])), "Iceberg tables that still exist are not continued; samsa tables shows how to replace them for these topics"],
+  ];
+  return steps.filter(([names]) => names.length > 0).map(([names, text]) => `${text}: ${shortList(names)}.`);
+}

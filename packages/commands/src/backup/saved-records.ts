@@ -1,0 +1,61 @@
+/** Reads the records of a backup: for the checks before a restore, and for the topics of the registry and of Connect. */
+import { isAbortMarker, readRecords, recordBatch, storedBatches } from "@samsa/protocol/records";
+import type { BackupLocation } from "./backup-location.ts";
+import type { TopicBackup } from "./manifest.ts";
+
+interface TextRecord {
+  readonly key: string;
+  readonly value: string | null;
+}
+
+const readOptions = { decompressedBytesMax: 256 * 1024 * 1024 };
+/** The keys of Kafka Connect's topic with configurations. */
+const connectKey = /^(?:(?:connector|target-state|tasks?|commit|restart-connector|logger-cluster)-|session-key$)/;
+
+/** Yields the committed records of the topic's first partition. */
+async function* committedRecords(location: BackupLocation, topic: TopicBackup): AsyncGenerator<TextRecord> {
+  const open = new Map<number, TextRecord[]>();
+  for (const object of topic.partitions[0]?.objects ?? []) {
+    for (const { bytes, isLegacy } of storedBatches(await location.readRecords(object, topic.name))) {
+      if (isLegacy) continue;
+      const producerId = recordBatch.producerId(bytes, 0);
+      const records = readRecords(bytes, 0, readOptions);
+      if (recordBatch.isControl(bytes, 0)) {
+        if (records[0] !== undefined && !isAbortMarker(records[0].key)) yield* open.get(producerId) ?? [];
+        open.delete(producerId);
+        continue;
+      }
+      const texts = records.map(({ key, value }) => ({ key: key?.toString() ?? "", value: value?.toString() ?? null }));
+      if (!recordBatch.isTransactional(bytes, 0)) yield* texts;
+      else open.set(producerId, (open.get(producerId) ?? []).concat(texts));
+    }
+  }
+}
+
+/** The latest value of each key, in the order in which they were written. */
+export async function latestValues(location: BackupLocation, topic: TopicBackup): Promise<Map<string, string>> {
+  const latest = new Map<string, string>();
+  for await (const { key, value } of committedRecords(location, topic)) {
+    latest.delete(key);
+    if (value !== null) latest.set(key, value);
+  }
+  return latest;
+}
+
+/** The connectors that were running. Connect's topic is recognised by its records, because it can have any name. */
+export async function runningConnectors(location: BackupLocation, topic: TopicBackup): Promise<string[]> {
+  if (!topic.isCompacted || topic.partitionCount > 1) return [];
+  const connectors = new Set<string>();
+  const halted = new Set<string>();
+  let isConnect = false;
+  for await (const { key, value } of committedRecords(location, topic)) {
+    isConnect ||= connectKey.test(key);
+    if (!isConnect) return [];
+    const [, kind, name = ""] = /^(connector|target-state)-(.+)$/s.exec(key) ?? [];
+    if (kind === "connector" && value?.includes('"connector.class"')) connectors.add(name);
+    else if (kind === "connector") connectors.delete(name);
+    if (kind === "target-state" && /"(?:PAUSED|STOPPED)"/.test(value ?? "")) halted.add(name);
+    else if (kind === "target-state" || value === null) halted.delete(name);
+  }
+  return [...connectors.difference(halted)];
+}

@@ -1,0 +1,97 @@
+/**
+ * The moment that a backup saves: the offsets of groups, the metadata and the end offset of each partition.
+ *
+ * No transaction commits meanwhile, so each is either committed in all its partitions and groups, or open. For writers
+ * without transactions the order counts: positions come before the records that they describe, and records before
+ * their schemas. After a restore such writers repeat some records, as after a crash, and skip none.
+ */
+import { KafkaError, type TopicPartition } from "@samsa/client";
+import { StartError } from "../calling/start-error.ts";
+import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
+import type { BrokerHolds } from "./broker-holds.ts";
+import type { GroupBackup, TopicMetadata } from "./manifest.ts";
+
+export interface Snapshot {
+  readonly timestamp: number;
+  readonly metadata: ExportedMetadata;
+  readonly groups: readonly GroupBackup[];
+  /** Without the topics that are being restored. */
+  readonly topics: readonly (TopicMetadata & { readonly endOffsets: readonly number[] })[];
+}
+
+const attemptsMax = 3;
+/** The offsets of source connectors, and SQL statements, which name topics. */
+const hasPositions = ({ name, isCompacted }: TopicMetadata) =>
+  (isCompacted && /offset/i.test(name)) || /^_samsa-sql-.*-statements$/.test(name);
+const hasSchemas = ({ name, isCompacted }: TopicMetadata) => isCompacted && /schema/i.test(name);
+
+export async function takeSnapshot(client: BackupClient, holds: BrokerHolds): Promise<Snapshot> {
+  for (let attempt = 1; ; attempt++) {
+    const before = await holds.exportMetadata();
+    // Finds missing permissions and offline partitions before any commit has to wait.
+    await offsetsAt(client, usableTopics(before), "latest");
+    const snapshot = await holds.whileCommitsPause(() => read(client, holds, before));
+    if (snapshot !== undefined) return snapshot;
+    if (attempt === attemptsMax)
+      throw new StartError("The brokers are too slow or are restarting, so no consistent snapshot could be taken.");
+  }
+}
+
+async function read(client: BackupClient, holds: BrokerHolds, before: ExportedMetadata): Promise<Snapshot> {
+  const timestamp = client.cluster.world.clock.nowMs();
+  const groups = await readGroups(client);
+  const early = await offsetsAt(client, usableTopics(before).filter(hasPositions), "latest");
+  const metadata = await holds.exportMetadata();
+  const topics = usableTopics(metadata);
+  const late = topics.filter(({ id, partitionCount }) => early.get(id)?.length !== partitionCount);
+  const ends = new Map([
+    ...early,
+    ...(await offsetsAt(client, late.filter((topic) => !hasSchemas(topic)), "latest")),
+    ...(await offsetsAt(client, late.filter(hasSchemas), "latest")),
+  ]);
+  return { timestamp, metadata, groups, topics: topics.map((topic) => ({ ...topic, endOffsets: ends.get(topic.id) ?? [] })) };
+}
+
+function usableTopics({ topics, unfinishedRestores }: ExportedMetadata): TopicMetadata[] {
+  return topics.filter(({ name }) => !unfinishedRestores.has(name));
+}
+
+/** Resolves with the offsets of each topic's partitions, by topic id. */
+export async function offsetsAt(
+  { admin }: BackupClient,
+  topics: readonly TopicMetadata[],
+  at: "earliest" | "latest",
+): Promise<Map<string, number[]>> {
+  const partitions = topics.flatMap(({ name: topic, partitionCount }) =>
+    Array.from({ length: partitionCount }, (_, partition): TopicPartition => ({ topic, partition })),
+  );
+  const found = partitions.length === 0 ? [] : allSucceeded(await admin.records.offsets(partitions, at));
+  const byTopic = Map.groupBy(found, ({ topic }) => topic);
+  return new Map(topics.map(({ id, name }) => [id, (byTopic.get(name) ?? []).map(({ offset }) => offset)]));
+}
+
+async function readGroups({ admin }: BackupClient): Promise<GroupBackup[]> {
+  const listed = await admin.groups.list();
+  const idsOf = (isShare: boolean) =>
+    listed.filter(({ type }) => (type.toLowerCase() === "share") === isShare).map(({ groupId }) => groupId);
+  const committed = allSucceeded(await admin.groups.offsetsOf(idsOf(false))).map(({ groupId, offsets }) => ({
+    groupId,
+    isShareGroup: false,
+    // An error here is about the lag alone.
+    offsets: offsets.map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata })),
+  }));
+  const shared = idsOf(true).map(async (groupId) => {
+    const offsets = await admin.shareGroups.offsets(groupId).catch((error: unknown) => {
+      if (KafkaError.is(error) && error.code === "GROUP_ID_NOT_FOUND") return [];
+      throw error;
+    });
+    return {
+      groupId,
+      isShareGroup: true,
+      offsets: allSucceeded(offsets).flatMap(({ topic, partition, startOffset: offset }) =>
+        offset === null ? [] : [{ topic, partition, offset, metadata: "" }],
+      ),
+    };
+  });
+  return [...committed, ...(await Promise.all(shared))].filter(({ offsets }) => offsets.length > 0);
+}

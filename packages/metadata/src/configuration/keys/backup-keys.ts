@@ -1,0 +1,8 @@
+/** The settings that `samsa backup` and `samsa restore` write. */
+
+/** A cluster-wide broker setting: the time of the last backup, in milliseconds since 1970. */
+export const lastBackupKey = "samsa.backup.last.timestamp";
+/** A topic setting: the id of the backup from which the topic is being restored. */
+export const unfinishedRestoreKey = "samsa.restore.unfinished";
+/** A topic setting: the time before which `retention.ms` deletes nothing. */
+export const retentionResumeKey = "samsa.retention.resume.timestamp";
