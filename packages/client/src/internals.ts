@@ -4,6 +4,10 @@
  */
 
 export { partitionOfKey } from "@samsa/protocol";
+export type { Acl } from "./admin/access/acls.ts";
+export type { Quota } from "./admin/access/quotas.ts";
+export type { ConfigEntry } from "./admin/configs.ts";
+export type { TopicToCreate } from "./admin/topics.ts";
 export {
   checkCall,
   checkMethods,
@@ -24,6 +28,7 @@ export {
   text,
 } from "./check-options.ts";
 export type { Cluster } from "./cluster/cluster.ts";
+export type { TopicInfo } from "./cluster/cluster-metadata.ts";
 export { Deadline } from "./cluster/deadline.ts";
 export { describeTlsError } from "./connections/connection-errors.ts";
 export { loggerOf } from "./console-logger.ts";

@@ -140,7 +140,8 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
       error = errorCode.TOPIC_AUTHORIZATION_FAILED;
     else if (partition === undefined)
       error = missingPartitionError(services, { topic, partition: target.partition, usesTopicIds: true });
-    else error = partition.checkLeader(-1) || (partition.log.config.isBeingRestored ? errorCode.KAFKA_STORAGE_ERROR : 0);
+    else
+      error = partition.checkLeader(-1) || (partition.log.config.isBeingRestored ? errorCode.KAFKA_STORAGE_ERROR : 0);
     if (partition !== undefined && error === errorCode.NONE) return shareGroups.of(options.session.groupId, partition);
     this.#fail(target, error, partition);
     return undefined;

@@ -42,7 +42,7 @@ export class BackupHolds {
   }
 
   isHeld(topic: string): boolean {
-    return this.#holds.values().some(({ topics }) => topics?.has(topic) ?? true);
+    return [...this.#holds.values()].some(({ topics }) => topics?.has(topic) ?? true);
   }
 
   /** Replaces the backup's hold; an empty list ends it. Returns false if too many backups are running. */

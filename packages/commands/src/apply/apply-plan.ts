@@ -4,7 +4,8 @@
  * Invariant: only what the file marks as absent is deleted.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type Admin, type ConfigEntry, KafkaError, type TopicInfo } from "@samsa/client";
+import { type Admin, KafkaError } from "@samsa/client";
+import type { ConfigEntry, TopicInfo } from "@samsa/client/internals";
 import { configDefinition } from "@samsa/metadata/configuration";
 import { resultOrKafkaError } from "../terminal/output.ts";
 import { aclText, type ClusterFile, type DeclaredTopic, entityText } from "./cluster-file.ts";
@@ -63,20 +64,32 @@ async function topicChanges(admin: Admin, topics: ClusterFile["topics"], fail: F
     const execute = () => admin.topics.delete([name]);
     return [{ action: "delete", type: "topic", name, line, details: [], warnings: ["LOSS: all its records"], execute }];
   });
-  return (await Promise.all(changes)).flat().toSorted((a, b) => Number(a.action === "delete") - Number(b.action === "delete"));
+  return (await Promise.all(changes))
+    .flat()
+    .toSorted((a, b) => Number(a.action === "delete") - Number(b.action === "delete"));
 }
 
-function creationOf(admin: Admin, { name, line, partitions, replicationFactor, configs }: DeclaredTopic): PlannedChange {
+function creationOf(
+  admin: Admin,
+  { name, line, partitions, replicationFactor, configs }: DeclaredTopic,
+): PlannedChange {
   const counts = { ...(partitions && { partitions }), ...(replicationFactor && { replicationFactor }) };
   const set = [...configs].flatMap(([key, value]) => (value === null ? [] : [[key, value] as const]));
   const details = [["partitions", partitions], ["replication-factor", replicationFactor], ...set]
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => `${key}: ${value}`);
-  const send = validated((options) => admin.topics.create([{ name, ...counts, configs: Object.fromEntries(set) }], options));
+  const send = validated((options) =>
+    admin.topics.create([{ name, ...counts, configs: Object.fromEntries(set) }], options),
+  );
   return { action: "create", type: "topic", name, line, details, warnings: [], ...send };
 }
 
-async function alterationsOf(admin: Admin, topic: DeclaredTopic, current: TopicInfo, fail: Fail): Promise<PlannedChange[]> {
+async function alterationsOf(
+  admin: Admin,
+  topic: DeclaredTopic,
+  current: TopicInfo,
+  fail: Fail,
+): Promise<PlannedChange[]> {
   const { name, line, partitions = current.partitions.length, replicationFactor } = topic;
   const common = { action: "change", type: "topic", name, line } as const;
   const changes: PlannedChange[] = [];
@@ -108,7 +121,9 @@ async function alterationsOf(admin: Admin, topic: DeclaredTopic, current: TopicI
   changes.push({
     ...common,
     details: settings.map(({ key, value, entry }) => `${key}: ${entry?.value ?? "absent"} -> ${value ?? "absent"}`),
-    warnings: settings.flatMap(({ key, value, entry }) => lossOf(key, entry?.value ?? "", value ?? inheritedValue(key, entry))),
+    warnings: settings.flatMap(({ key, value, entry }) =>
+      lossOf(key, entry?.value ?? "", value ?? inheritedValue(key, entry)),
+    ),
     ...validated((options) => admin.configs.alter([{ type: "topic", name, set, remove }], options)),
   });
   return changes;
@@ -118,11 +133,15 @@ function parsed(key: string, text: string): unknown {
   return configDefinition("topic").get(key)?.parse(text).value;
 }
 
-const msPerUnit: Readonly<Record<string, number>> = { "log.retention.hours": 3_600_000, "log.retention.minutes": 60_000 };
+const msPerUnit: Readonly<Record<string, number>> = {
+  "log.retention.hours": 3_600_000,
+  "log.retention.minutes": 60_000,
+};
 
 /** The value that applies without the topic's own. */
 function inheritedValue(key: string, entry: ConfigEntry | undefined): string {
-  const { name = "", value } = entry?.synonyms.find((each) => each.source !== "DYNAMIC_TOPIC_CONFIG" && each.value !== null) ?? {};
+  const { name = "", value } =
+    entry?.synonyms.find((each) => each.source !== "DYNAMIC_TOPIC_CONFIG" && each.value !== null) ?? {};
   const unit = msPerUnit[name];
   if (unit !== undefined) return String(Number(value) * unit);
   return value ?? configDefinition("topic").get(key)?.defaultText ?? "";

@@ -130,7 +130,10 @@ test("syntax errors, duplicate keys, contradictions and empty files are errors w
 
 test("only what is marked as absent is deleted, and a shorter retention is shown as a loss", async () => {
   const shorter = await apply("topics:\n  007:\n    configs:\n      retention.ms: absent\n", "--yes");
-  assert.match(shorter.output, /retention.ms: -1 -> absent\n {4}LOSS: records beyond retention.ms=604800000 are deleted/);
+  assert.match(
+    shorter.output,
+    /retention.ms: -1 -> absent\n {4}LOSS: records beyond retention.ms=604800000 are deleted/,
+  );
   assert.equal(await exported(), shop.replace("      retention.ms: -1\n", ""));
   const absent = `topics:
   007: absent
@@ -140,7 +143,10 @@ quotas:
   - { user: <default>, client-id: shop, absent: true }
 `;
   assert.match((await apply(absent, "--yes")).output, /^- topic 007\n {4}LOSS: all its records\n.*Changes applied: 3/s);
-  const rest = shop.replace(/ {2}007:.*?(?= {2}unlisted)/s, "").replace(", READ", "").replace(/ {2}- user: <default>.*/s, "");
+  const rest = shop
+    .replace(/ {2}007:.*?(?= {2}unlisted)/s, "")
+    .replace(", READ", "")
+    .replace(/ {2}- user: <default>.*/s, "");
   assert.equal(await exported(), rest);
   assert.deepEqual(await apply(absent), matches);
 });

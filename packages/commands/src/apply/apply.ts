@@ -28,7 +28,9 @@ export function define(command: Command, terminal: Terminal): void {
     .argument("[file]", "a YAML file with topics, acls and quotas")
     .option("--yes", "apply the plan without a confirmation; with --export, replace an existing file")
     .option("--dry-run", "only show the plan")
-    .addOption(new Option("--export", "write the file from the cluster; without a file, print it").conflicts(["dryRun", "json"]));
+    .addOption(
+      new Option("--export", "write the file from the cluster; without a file, print it").conflicts(["dryRun", "json"]),
+    );
   addClusterOptions(command);
   addOutputOptions(command);
   command.action(async (path: string | undefined, options: ApplyOptions) => {
@@ -57,7 +59,9 @@ function readText(path: string): string {
   const text = textOfFile(readFileSync(absolute), "utf-8");
   const invalidAt = text.indexOf("\ufffd");
   if (invalidAt < 0) return text;
-  throw new StartError(`${path}:${text.slice(0, invalidAt).split("\n").length}: The text is not valid UTF-8. Save the file as UTF-8.`);
+  throw new StartError(
+    `${path}:${text.slice(0, invalidAt).split("\n").length}: The text is not valid UTF-8. Save the file as UTF-8.`,
+  );
 }
 
 function reportErrors(terminal: Terminal, path: string, errors: readonly LineError[], options: ApplyOptions): void {
@@ -69,7 +73,9 @@ function reportErrors(terminal: Terminal, path: string, errors: readonly LineErr
 
 async function apply(terminal: Terminal, changes: readonly PlannedChange[], options: ApplyOptions): Promise<void> {
   const plan = changes.flatMap(({ action, type, name, details, warnings }) =>
-    [`${signs[action]} ${type} ${name}`, ...[...details, ...warnings].map((line) => `    ${line}`)].map(withoutControls),
+    [`${signs[action]} ${type} ${name}`, ...[...details, ...warnings].map((line) => `    ${line}`)].map(
+      withoutControls,
+    ),
   );
   if (!options.json) terminal.write(`${plan.join("\n") || "The cluster matches the file."}\n`);
   else if (terminal.isTyped && !options.yes) for (const line of plan) terminal.writeMessage(line);
@@ -83,14 +89,18 @@ async function apply(terminal: Terminal, changes: readonly PlannedChange[], opti
       const error = "code" in outcomes ? outcomes : outcomes.find((each) => each.error !== undefined)?.error;
       if (error !== undefined) {
         errors.push({ line, message: error.message });
-        terminal.writeError(`Line ${line}: ${error.message}\nStopped after ${appliedCount} of ${changes.length} changes.`);
+        terminal.writeError(
+          `Line ${line}: ${error.message}\nStopped after ${appliedCount} of ${changes.length} changes.`,
+        );
         break;
       }
       appliedCount++;
     }
   }
   const isDone = appliedCount > 0 && errors.length === 0;
-  print(terminal, options, { changes, appliedCount, errors }, () => (isDone ? `Changes applied: ${appliedCount}.\n` : ""));
+  print(terminal, options, { changes, appliedCount, errors }, () =>
+    isDone ? `Changes applied: ${appliedCount}.\n` : "",
+  );
 }
 
 async function exportTo(terminal: Terminal, path: string | undefined, options: ApplyOptions): Promise<void> {

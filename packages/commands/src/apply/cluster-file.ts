@@ -1,6 +1,6 @@
 /** The file of `samsa apply`: its topics, ACLs and quotas, validated as far as that is possible without a cluster. */
 import { isIP } from "node:net";
-import type { Acl, Quota } from "@samsa/client";
+import type { Acl, Quota } from "@samsa/client/internals";
 import { invalidTopicName } from "@samsa/metadata";
 import { hostAddress } from "@samsa/metadata/acls";
 import { configDefinition, unfinishedRestoreKey } from "@samsa/metadata/configuration";
@@ -93,7 +93,12 @@ function readTopic(reader: YamlReader, value: YamlValue): DeclaredTopic[] {
     else if (reader.isKeyword(setting, absentKeyword)) configs.set(key, null);
     else {
       const isList = parser.type === "LIST" && reader.list(setting).length > 0;
-      const text = isList ? reader.list(setting).map((item) => reader.text(item)).join(",") : reader.text(setting);
+      const text = isList
+        ? reader
+            .list(setting)
+            .map((item) => reader.text(item))
+            .join(",")
+        : reader.text(setting);
       const error = text === undefined ? undefined : parser.parse(text).error;
       if (error !== undefined) reader.fail(setting, error);
       configs.set(key, text ?? "");
@@ -101,20 +106,34 @@ function readTopic(reader: YamlReader, value: YamlValue): DeclaredTopic[] {
   }
   const partitions = reader.positiveInteger(fields.get("partitions"), 2 ** 31 - 1);
   const replicationFactor = reader.positiveInteger(fields.get("replication-factor"), 2 ** 15 - 1);
-  return [{ name, line, partitions, replicationFactor, configs, isAbsent: isShort || reader.isTrue(fields.get("absent")) }];
+  return [
+    { name, line, partitions, replicationFactor, configs, isAbsent: isShort || reader.isTrue(fields.get("absent")) },
+  ];
 }
 
 function readAcls(reader: YamlReader, value: YamlValue): DeclaredAcl[] {
   const resourceKeys = Object.values(aclResourceKeys);
-  const fields = reader.map(value, ["principal", ...resourceKeys, "prefixed", "operations", "permission", "host", "absent"]);
+  const fields = reader.map(value, [
+    "principal",
+    ...resourceKeys,
+    "prefixed",
+    "operations",
+    "permission",
+    "host",
+    "absent",
+  ]);
   const principal = reader.text(fields.get("principal") ?? reader.fail(value, "The ACL has no principal")) ?? "User:";
-  if (!/^\w+:(?!\s)/.test(principal)) reader.fail(value, `The principal is ${principal}; expected a form like User:mia`);
+  if (!/^\w+:(?!\s)/.test(principal))
+    reader.fail(value, `The principal is ${principal}; expected a form like User:mia`);
   const host = reader.text(fields.get("host")) ?? "*";
-  if (host !== "*" && isIP(host.replace(/\/\d+$/, "")) === 0) reader.fail(value, `The host ${host} is not an IP address`);
+  if (host !== "*" && isIP(host.replace(/\/\d+$/, "")) === 0)
+    reader.fail(value, `The host ${host} is not an IP address`);
   const permissionType = reader.choice(fields.get("permission"), ["ALLOW", "DENY"] as const) ?? "ALLOW";
   const patternType = reader.isTrue(fields.get("prefixed")) ? "PREFIXED" : "LITERAL";
   const isAbsent = reader.isTrue(fields.get("absent"));
-  const types = (Object.keys(aclResourceKeys) as Acl["resourceType"][]).filter((type) => fields.has(aclResourceKeys[type]));
+  const types = (Object.keys(aclResourceKeys) as Acl["resourceType"][]).filter((type) =>
+    fields.has(aclResourceKeys[type]),
+  );
   const [resourceType] = types;
   if (resourceType === undefined || types.length > 1)
     return reader.fail(value, `An ACL needs exactly one of: ${resourceKeys.join(", ")}`) ?? [];
@@ -129,7 +148,15 @@ function readAcls(reader: YamlReader, value: YamlValue): DeclaredAcl[] {
   return operations.flatMap((each) => {
     const operation = reader.choice(each, known);
     if (operation === undefined || resourceName === undefined) return [];
-    const acl: Acl = { resourceType, resourceName, patternType, principal, host: hostAddress(host), operation, permissionType };
+    const acl: Acl = {
+      resourceType,
+      resourceName,
+      patternType,
+      principal,
+      host: hostAddress(host),
+      operation,
+      permissionType,
+    };
     return [{ line: value.line, isAbsent, acl }];
   });
 }
@@ -140,7 +167,9 @@ function readQuota(reader: YamlReader, value: YamlValue): DeclaredQuota[] {
   const entity = Object.fromEntries(
     Object.entries(quotaEntityKeys).flatMap(([field, key]) => {
       const name = fields.get(key);
-      return name === undefined ? [] : [[field, reader.isKeyword(name, defaultEntityKeyword) ? null : reader.text(name)]];
+      return name === undefined
+        ? []
+        : [[field, reader.isKeyword(name, defaultEntityKeyword) ? null : reader.text(name)]];
     }),
   );
   if (Object.keys(entity).length === 0) reader.fail(value, "Quotas need a user, a client-id or an ip");
@@ -156,7 +185,15 @@ function readQuota(reader: YamlReader, value: YamlValue): DeclaredQuota[] {
 }
 
 /** Differs for different ACLs. */
-export function aclText({ permissionType, principal, operation, resourceType, resourceName, patternType, host }: Acl): string {
+export function aclText({
+  permissionType,
+  principal,
+  operation,
+  resourceType,
+  resourceName,
+  patternType,
+  host,
+}: Acl): string {
   const resource = `${aclResourceKeys[resourceType]}${patternType === "PREFIXED" ? " prefix" : ""} ${JSON.stringify(resourceName)}`;
   return `${permissionType} ${principal} ${operation} on ${resource}${host === "*" ? "" : ` from ${host}`}`;
 }

@@ -1,8 +1,16 @@
 /** Writes the topics, ACLs and quotas of a cluster as a file for `samsa apply`. */
-import { type Acl, type Admin, KafkaError } from "@samsa/client";
+import { type Admin, KafkaError } from "@samsa/client";
+import type { Acl } from "@samsa/client/internals";
 import { retentionResumeKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import { Document, Scalar, visit } from "yaml";
-import { absentKeyword, aclResourceKeys, aclText, defaultEntityKeyword, entityText, quotaEntityKeys } from "./cluster-file.ts";
+import {
+  absentKeyword,
+  aclResourceKeys,
+  aclText,
+  defaultEntityKeyword,
+  entityText,
+  quotaEntityKeys,
+} from "./cluster-file.ts";
 
 /** Brokers and servers create them by themselves. */
 const serversOwnTopics = /^(?:__|_samsa-|_schemas$|connect-(?:configs|offsets|status)$)/;
@@ -12,7 +20,11 @@ const temporaryKeys: ReadonlySet<string> = new Set([
 ]);
 
 export async function exportCluster(admin: Admin): Promise<string> {
-  const content = { topics: await exportTopics(admin), acls: await exportAcls(admin), quotas: await exportQuotas(admin) };
+  const content = {
+    topics: await exportTopics(admin),
+    acls: await exportAcls(admin),
+    quotas: await exportQuotas(admin),
+  };
   const document = new Document(content, { schema: "failsafe", aliasDuplicateObjects: false });
   visit(document, {
     Pair(_, { key, value }) {
@@ -65,7 +77,9 @@ async function exportAcls(admin: Admin): Promise<object[]> {
 }
 
 async function exportQuotas(admin: Admin): Promise<object[]> {
-  const quotas = (await admin.quotas.describe()).toSorted((a, b) => (entityText(a.entity) < entityText(b.entity) ? -1 : 1));
+  const quotas = (await admin.quotas.describe()).toSorted((a, b) =>
+    entityText(a.entity) < entityText(b.entity) ? -1 : 1,
+  );
   return quotas.map(({ entity, values }) => {
     const names = Object.entries(quotaEntityKeys).flatMap(([field, key]) => {
       const name = entity[field as keyof typeof entity];

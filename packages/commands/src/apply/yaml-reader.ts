@@ -24,7 +24,7 @@ export class YamlReader {
   readonly #document: Document;
 
   constructor(text: string) {
-    const options = { schema: "failsafe", lineCounter: this.#lines, prettyErrors: false };
+    const options = { schema: "failsafe", lineCounter: this.#lines, prettyErrors: false, uniqueKeys: false };
     this.#document = parseDocument(text.replaceAll(/\r\n?/g, "\n"), options);
     for (const { pos, message, code } of [...this.#document.errors, ...this.#document.warnings]) {
       const shown = code === "MULTIPLE_DOCS" ? "A second document begins here; the file must have one" : message;
@@ -32,10 +32,9 @@ export class YamlReader {
     }
   }
 
-  /** After a syntax error the structure is unreliable, so the document counts as empty. Duplicate keys leave it intact. */
+  /** After a syntax error the structure is unreliable, so the document counts as empty. */
   get root(): YamlValue {
-    const isIntact = this.#document.errors.every(({ code }) => code === "DUPLICATE_KEY");
-    return this.#value("the file", isIntact ? this.#document.contents : null, 1);
+    return this.#value("the file", this.#document.errors.length === 0 ? this.#document.contents : null, 1);
   }
 
   fail({ line }: Pick<YamlValue, "line">, message: string): undefined {
@@ -51,7 +50,9 @@ export class YamlReader {
       const keyValue = this.#value("a key", key, value.line);
       const name = this.text(keyValue);
       if (name === undefined) continue;
-      if (known === undefined || known.includes(name))
+      const earlier = entries.get(name);
+      if (earlier !== undefined) this.fail(keyValue, `${name} is already in line ${earlier.line}`);
+      else if (known === undefined || known.includes(name))
         entries.set(name, { ...this.#value(name, node, keyValue.line), line: keyValue.line });
       else this.unknown(keyValue, "key", name, known);
     }
@@ -98,7 +99,10 @@ export class YamlReader {
   unknown(value: YamlValue, kind: string, text: string, known: readonly string[]): undefined {
     const nearest = nearestKey(text, known);
     const expected = known.length > 16 ? "" : `; expected one of: ${known.join(", ")}`;
-    return this.fail(value, `Unknown ${kind} ${text}${nearest === undefined ? expected : `; did you mean ${nearest}?`}`);
+    return this.fail(
+      value,
+      `Unknown ${kind} ${text}${nearest === undefined ? expected : `; did you mean ${nearest}?`}`,
+    );
   }
 
   #value(name: string, node: unknown, parentLine: number): YamlValue {

@@ -53,8 +53,7 @@ export class BackupClient {
   }
 
   async brokers(): Promise<number[]> {
-    await this.cluster.refresh(this.deadline());
-    return [...this.cluster.metadata.brokers.keys()];
+    return [...(await this.cluster.uncachedMetadata([], this.deadline())).brokers.keys()];
   }
 
   /** Rejects with `StartError` unless all brokers have the APIs for backups. */
@@ -117,7 +116,9 @@ export function allSucceeded<Each extends { readonly error?: KafkaError | undefi
 
 function metadataOf({ clusterId, hasRemoteStorage, configs, ...response }: ExportMetadataResponse): ExportedMetadata {
   const settingsOf = (entries: readonly { name: string; value: string }[] = []): Settings =>
-    Object.fromEntries(entries.filter(({ name }) => !notPortableKeys.has(name)).map(({ name, value }) => [name, value]));
+    Object.fromEntries(
+      entries.filter(({ name }) => !notPortableKeys.has(name)).map(({ name, value }) => [name, value]),
+    );
   const byResource = (type: keyof typeof configResourceType) =>
     Map.groupBy(
       configs.filter(({ resourceType }) => resourceType === configResourceType[type]),

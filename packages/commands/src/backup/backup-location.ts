@@ -69,7 +69,10 @@ export class BackupLocation {
 
   /** Resolves to undefined if the manifest is damaged. */
   async readManifest(number: number): Promise<Manifest | undefined> {
-    const manifest = decodeManifest(await this.#store.get(this.#prefix + manifestKey(number)), this.manifestUrl(number));
+    const manifest = decodeManifest(
+      await this.#store.get(this.#prefix + manifestKey(number)),
+      this.manifestUrl(number),
+    );
     return manifest?.number === number ? manifest : undefined;
   }
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { Deadline, readOnce } from "@samsa/client/internals";
+import { Deadline, fetchOnce } from "@samsa/client/internals";
 import { buildRecordBatch, readRecords, recordBatch, storedBatches } from "@samsa/protocol/records";
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
@@ -17,7 +17,11 @@ import type { Manifest } from "./manifest.ts";
 const directory = mkdtempSync(join(tmpdir(), "samsa-backup-"));
 after(() => rmSync(directory, { recursive: true }));
 const newLocation = () => mkdtempSync(join(directory, "location-"));
-const smallNode = { "offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1", "share.coordinator.state.topic.num.partitions": "1" };
+const smallNode = {
+  "offsets.topic.num.partitions": "1",
+  "transaction.state.log.num.partitions": "1",
+  "share.coordinator.state.topic.num.partitions": "1",
+};
 const authorizer = { "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer" };
 const withAcls = { ...authorizer, "super.users": "User:ANONYMOUS" };
 
@@ -29,13 +33,21 @@ async function startCluster(properties: Record<string, string> = {}, topics: Rec
   const samsa = (...args: string[]) => callCommand({ brokers: node.bootstrapServers }, args);
   /** The batches as they are stored, and the committed records. */
   async function read(topic: string, partition = 0) {
-    const offsetAt = async (at: "earliest" | "latest") => (await admin.records.offsets([{ topic, partition }], at))[0]?.offset ?? -1;
+    const offsetAt = async (at: "earliest" | "latest") =>
+      (await admin.records.offsets([{ topic, partition }], at))[0]?.offset ?? -1;
     const [start, end] = [await offsetAt("earliest"), await offsetAt("latest")];
-    const options = { deadline: new Deadline(kafka.cluster.world.clock, 5000), isReadCommitted: true, bytesMax: 1 << 24 };
-    const { bytes, aborted } = await readOnce(kafka.cluster, { topic, partition, offset: start }, options);
+    const options = {
+      deadline: new Deadline(kafka.cluster.world.clock, 5000),
+      isReadCommitted: true,
+      bytesMax: 1 << 24,
+    };
+    const { bytes, aborted } = await fetchOnce(kafka.cluster, { topic, partition, offset: start }, options);
     const batches = [...storedBatches(bytes)].map((batch) => batch.bytes);
     const isAborted = (batch: Buffer) =>
-      aborted.some(({ producerId, firstOffset }) => producerId === recordBatch.producerId(batch, 0) && firstOffset === recordBatch.baseOffset(batch, 0));
+      aborted.some(
+        ({ producerId, firstOffset }) =>
+          producerId === recordBatch.producerId(batch, 0) && firstOffset === recordBatch.baseOffset(batch, 0),
+      );
     const records = batches
       .filter((batch) => !recordBatch.isControl(batch, 0) && !isAborted(batch))
       .flatMap((batch) => readRecords(batch, 0, { decompressedBytesMax: 1 << 24 }))
@@ -45,7 +57,8 @@ async function startCluster(properties: Record<string, string> = {}, topics: Rec
   return {
     ...{ kafka, admin, producer, samsa, read },
     client: new BackupClient(kafka, { bootstrapServer: "", timeout: 5000 }),
-    send: (topic: string, value: string | null, key: string | null = null) => producer.send({ topic, partition: 0, key, value }),
+    send: (topic: string, value: string | null, key: string | null = null) =>
+      producer.send(topic, { partition: 0, key, value }),
     async json(...args: string[]) {
       const { code, output, stderr } = await samsa(...args, "--json");
       assert.equal(code, 0, stderr);
@@ -64,11 +77,17 @@ async function startCluster(properties: Record<string, string> = {}, topics: Rec
 }
 
 function recordsFiles(location: string): string[] {
-  return readdirSync(location, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".log")).map((name) => join(location, name));
+  return readdirSync(location, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".log"))
+    .map((name) => join(location, name));
 }
 
 /** Like a backup, but with changes that a test cannot cause in a cluster quickly. */
-async function rewrite(kafka: Kafka, url: string, change: (manifest: Manifest, location: BackupLocation) => Promise<Partial<Manifest>>) {
+async function rewrite(
+  kafka: Kafka,
+  url: string,
+  change: (manifest: Manifest, location: BackupLocation) => Promise<Partial<Manifest>>,
+) {
   const location = new BackupLocation(kafka.cluster.world, url);
   const manifest = (await location.readManifest((await location.numbers()).at(-1) ?? 0)) ?? assert.fail();
   await location.writeManifest({ ...manifest, ...(await change(manifest, location)), number: manifest.number + 1 });
@@ -78,26 +97,46 @@ test("a new cluster gets the batches, groups, settings, users, ACLs and quotas, 
   const location = newLocation();
   await using old = await startCluster({ ...withAcls, "log.retention.hours": "-1" }, { orders: 2, emptied: 1 });
   const compact = { "cleanup.policy": "compact" };
-  await old.admin.topics.create([{ name: "my-connectors", configs: compact }, { name: "expiring", configs: { "retention.ms": "60000" } }]);
+  await old.admin.topics.create([
+    { name: "my-connectors", configs: compact },
+    { name: "expiring", configs: { "retention.ms": "60000" } },
+  ]);
   for (const value of ["a", "b", "c"]) await Promise.all([old.send("orders", value), old.send("emptied", value)]);
-  await old.producer.send({ topic: "expiring", value: "old", timestamp: Date.now() - 50_000 });
-  await old.admin.records.delete([{ topic: "orders", partition: 0, offset: 1 }, { topic: "emptied", partition: 0, offset: 3 }]);
-  for (const name of ["running", "stopped"]) await old.send("my-connectors", '{"properties":{"connector.class":"x"}}', `connector-${name}`);
+  await old.producer.send("expiring", { value: "old", timestamp: Date.now() - 50_000 });
+  await old.admin.records.delete([
+    { topic: "orders", partition: 0, offset: 1 },
+    { topic: "emptied", partition: 0, offset: 3 },
+  ]);
+  for (const name of ["running", "stopped"])
+    await old.send("my-connectors", '{"properties":{"connector.class":"x"}}', `connector-${name}`);
   await old.send("my-connectors", '{"state":"PAUSED","state.v2":"STOPPED"}', "target-state-stopped");
   await old.admin.groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 2, metadata: "kept" }]);
   await old.admin.shareGroups.alterOffsets("workers", [{ topic: "orders", partition: 0, offset: 2 }]);
-  await old.admin.configs.alter([{ type: "broker", name: "", set: { "plugin.secret": "s3cret" } }, { type: "group", name: "workers", set: { "share.auto.offset.reset": "earliest" } }]);
-  await old.admin.acls.create([{ principal: "User:mia", resourceType: "TOPIC", resourceName: "orders", operation: "READ" }]);
+  await old.admin.configs.alter([
+    { type: "broker", name: "", set: { "plugin.secret": "s3cret" } },
+    { type: "group", name: "workers", set: { "share.auto.offset.reset": "earliest" } },
+  ]);
+  await old.admin.acls.create([
+    { principal: "User:mia", resourceType: "TOPIC", resourceName: "orders", operation: "READ" },
+  ]);
   await old.admin.quotas.alter([{ entity: { user: "mia", clientId: null }, set: { producer_byte_rate: 1000 } }]);
   await old.json("configs", "alter", "user", "mia", "SCRAM-SHA-256=[password=secret]");
   const { timestamp } = await old.json("backup", location);
   const [described] = await old.admin.configs.describe([{ type: "broker", name: "" }]);
-  assert.equal(described?.configs?.find(({ name }) => name === "samsa.backup.last.timestamp")?.value, String(Math.floor(timestamp)));
+  assert.equal(
+    described?.configs?.find(({ name }) => name === "samsa.backup.last.timestamp")?.value,
+    String(Math.floor(timestamp)),
+  );
 
   await using restored = await startCluster(withAcls);
   const result = await restored.json("restore", location);
   assert.deepEqual([result.pausedConnectors, result.pausedRetention, result.warnings], [["running"], ["expiring"], []]);
-  for (const [topic, partition] of [["orders", 0], ["orders", 1], ["emptied", 0], ["expiring", 0]] as const)
+  for (const [topic, partition] of [
+    ["orders", 0],
+    ["orders", 1],
+    ["emptied", 0],
+    ["expiring", 0],
+  ] as const)
     assert.deepEqual(await restored.read(topic, partition), await old.read(topic, partition), topic);
   assert.match((await restored.read("my-connectors")).records.at(-1) ?? "", /^3 target-state-running=.*PAUSED/);
   assert.deepEqual(await restored.admin.groups.offsets("billing"), await old.admin.groups.offsets("billing"));
@@ -106,11 +145,18 @@ test("a new cluster gets the batches, groups, settings, users, ACLs and quotas, 
   assert.deepEqual(await restored.admin.quotas.describe(), await old.admin.quotas.describe());
   const [before, now] = [await old.client.exportMetadata(1), await restored.client.exportMetadata(1)];
   assert.deepEqual([now.credentials.length, now.credentials, now.settings], [1, before.credentials, before.settings]);
-  assert.deepEqual(now.topics.find(({ name }) => name === "orders")?.configs, { "retention.ms": "-1" }, "the old default");
+  assert.deepEqual(
+    now.topics.find(({ name }) => name === "orders")?.configs,
+    { "retention.ms": "-1" },
+    "the old default",
+  );
   // With the old producer's id and sequence number, this record would count as a duplicate.
   await restored.send("expiring", "new");
   assert.deepEqual((await restored.read("expiring")).records, ["0 =old", "1 =new"]);
-  assert.match(await restored.refusal("restore", location), /these topics exist: emptied, expiring, my-connectors, orders/);
+  assert.match(
+    await restored.refusal("restore", location),
+    /these topics exist: emptied, expiring, my-connectors, orders/,
+  );
   assert.match(await restored.refusal("backup", location, "--keep", "1"), /has the backups of cluster/);
 });
 
@@ -120,7 +166,7 @@ test("transactions under load are restored in all their partitions or in none, a
   const finish = Promise.withResolvers<void>();
   const written = Promise.withResolvers<void>();
   const hanging = old.kafka.producer({ transactionalId: "hanging" }).transaction(async (transaction) => {
-    await transaction.send({ topic: "open", value: "never committed" });
+    await transaction.send("open", { value: "never committed" });
     written.resolve();
     await finish.promise;
   });
@@ -131,7 +177,8 @@ test("transactions under load are restored in all their partitions or in none, a
     const producer = old.kafka.producer({ transactionalId });
     for (let count = 0; isRunning; count++)
       await producer.transaction(async (transaction) => {
-        for (const topic of ["left", "right-offsets"]) await transaction.send({ topic, key: transactionalId, value: String(count) });
+        for (const topic of ["left", "right-offsets"])
+          await transaction.send(topic, { key: transactionalId, value: String(count) });
       });
   });
   // The end of this topic is read earlier than that of the other.
@@ -146,7 +193,8 @@ test("transactions under load are restored in all their partitions or in none, a
   for (const backup of ["1", "2", "3"]) {
     await restored.admin.topics.delete(["left", "right-offsets", "open"]);
     await restored.json("restore", location, "--backup", backup);
-    const values = async (topic: string) => (await restored.read(topic)).records.map((text) => text.split(" ")[1]).toSorted();
+    const values = async (topic: string) =>
+      (await restored.read(topic)).records.map((text) => text.split(" ")[1]).toSorted();
     assert.deepEqual(await values("left"), await values("right-offsets"));
     if (backup === "3") assert.notDeepEqual(await values("left"), []);
   }
@@ -166,7 +214,11 @@ test("later backups copy only what is new, unless the topic was recreated, trunc
   await old.send("grown", "second");
   assert.ok((await old.json("backup", location)).copiedBytes < 200);
   await rewrite(old.kafka, location, async (manifest) => ({
-    topics: manifest.topics.map((topic) => topic.name === "diverged" ? { ...topic, partitions: topic.partitions.map((each) => ({ ...each, lastBatch: "another" })) } : topic),
+    topics: manifest.topics.map((topic) =>
+      topic.name === "diverged"
+        ? { ...topic, partitions: topic.partitions.map((each) => ({ ...each, lastBatch: "another" })) }
+        : topic,
+    ),
   }));
   await old.admin.topics.delete(["recreated", "deleted"]);
   await old.admin.topics.create([{ name: "recreated" }]);
@@ -226,13 +278,20 @@ test("an interrupted restore keeps its topics closed and can be repeated; offset
   const far = 5_000_000_000;
   await rewrite(cluster.kafka, location, async (manifest, store) => {
     const [topic = assert.fail()] = manifest.topics;
-    const batch = buildRecordBatch({ baseOffset: far, records: [{ timestamp: Date.now(), key: null, value: Buffer.from("a") }] });
-    const objects = [await store.writeRecords(manifest, { topicId: topic.id, partition: 0, endOffset: far + 1 }, batch)];
+    const batch = buildRecordBatch({
+      baseOffset: far,
+      records: [{ timestamp: Date.now(), key: null, value: Buffer.from("a") }],
+    });
+    const objects = [
+      await store.writeRecords(manifest, { topicId: topic.id, partition: 0, endOffset: far + 1 }, batch),
+    ];
     const topics = [{ ...topic, partitions: [{ startOffset: far - 5, endOffset: far + 9, lastBatch: "", objects }] }];
     return { topics, quotas: [{ entity: { user: "mia" }, values: { "refused.at.the.end": 1 } }] };
   });
   assert.match(await cluster.refusal("restore", location), /The restore is not finished/);
-  const [closed] = await cluster.kafka.admin({ brokerTimeoutMs: 50 }).records.offsets([{ topic: "far", partition: 0 }], "latest");
+  const [closed] = await cluster.kafka
+    .admin({ brokerTimeoutMs: 50 })
+    .records.offsets([{ topic: "far", partition: 0 }], "latest");
   assert.equal(closed?.error?.code, "REPLICA_NOT_AVAILABLE");
   assert.match((await cluster.json("backup", newLocation())).warnings[0], /far is left out/);
   await cluster.json("restore", location, "--topics", "far");
@@ -248,7 +307,11 @@ test("--topics brings the schemas, and is refused if their ids mean other schema
     await cluster.admin.topics.delete(["_schemas"]);
     await cluster.admin.topics.create([{ name: "_schemas", configs: { "cleanup.policy": "compact" } }]);
     const key = JSON.stringify({ keytype: "SCHEMA", subject, version: 1, magic: 1 });
-    await cluster.send("_schemas", JSON.stringify({ subject, version: 1, id: 1, schema: `"${type}"`, deleted: false }), key);
+    await cluster.send(
+      "_schemas",
+      JSON.stringify({ subject, version: 1, id: 1, schema: `"${type}"`, deleted: false }),
+      key,
+    );
   };
   await register("orders-value", "string");
   await cluster.json("backup", location);
@@ -273,7 +336,8 @@ test("of two backups at once only one gets the manifest; a hold keeps repartitio
   await cluster.json("backup", location, "--keep", "1");
   await assert.rejects(store.writeManifest({ ...manifest, id: "late" }), /Another backup/);
   assert.deepEqual(await store.numbers(), [2]);
-  const purge = async () => (await cluster.admin.records.delete([{ topic: "app-repartition", partition: 0, offset: 1 }]))[0];
+  const purge = async () =>
+    (await cluster.admin.records.delete([{ topic: "app-repartition", partition: 0, offset: 1 }]))[0];
   const holds = new BrokerHolds(cluster.client, manifest.id);
   await holds.begin();
   assert.equal((await purge())?.error?.code, "POLICY_VIOLATION");
@@ -283,6 +347,8 @@ test("of two backups at once only one gets the manifest; a hold keeps repartitio
 
 test("a user who cannot see a topic gets an error instead of a backup without it", async () => {
   await using cluster = await startCluster({ ...authorizer, "allow.everyone.if.no.acl.found": "true" }, { hidden: 1 });
-  await cluster.admin.acls.create([{ principal: "User:mia", resourceType: "TOPIC", resourceName: "hidden", operation: "ALL" }]);
+  await cluster.admin.acls.create([
+    { principal: "User:mia", resourceType: "TOPIC", resourceName: "hidden", operation: "ALL" },
+  ]);
   assert.match(await cluster.refusal("backup", newLocation()), /hidden.*TOPIC_AUTHORIZATION_FAILED/);
 });

@@ -55,7 +55,14 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
   const previous = await previousBackup(client, location, options, warn);
   location.createFolder();
   const backup = { number: previous.number + 1, id: randomUuid(world.random.bytes(16)) };
-  const context = { client, location, backup, warn, stored: await location.recordsObjects(), leaders: new Set<number>() };
+  const context = {
+    client,
+    location,
+    backup,
+    warn,
+    stored: await location.recordsObjects(),
+    leaders: new Set<number>(),
+  };
   const holds = new BrokerHolds(client, backup.id);
   let manifest: Manifest;
   let copiedBytes: number;

@@ -113,7 +113,8 @@ async function reusableObjects(context: CopyContext, source: PartitionToCopy): P
   const fetched = last.endOffset > endOffset ? [] : await fetchBatches(context, source, position);
   if (typeof fetched === "number") return [];
   if (fetched[0] === undefined || identityOf(fetched[0]) !== previous.lastBatch) {
-    if (!topic.isCompacted) context.warn(`${name} is copied again, because its log no longer ends as in the last backup.`);
+    if (!topic.isCompacted)
+      context.warn(`${name} is copied again, because its log no longer ends as in the last backup.`);
     return [];
   }
   return isUnchanged || last.sizeInBytes >= reusedBytesMin ? objects : objects.slice(0, -1);
@@ -128,7 +129,12 @@ function fetchBatches(
   const { topic, partition } = source;
   const what = `reading ${nameOf(source)} at offset ${offset}`;
   const partitions = [{ partition, fetchOffset: offset, lastFetchedEpoch: leaderEpoch, partitionMaxBytes: bytesMax }];
-  const message = { maxWaitMs: fetchWaitMs, minBytes: 1, maxBytes: bytesMax, topics: [{ topicId: topic.id, partitions }] };
+  const message = {
+    maxWaitMs: fetchWaitMs,
+    minBytes: 1,
+    maxBytes: bytesMax,
+    topics: [{ topicId: topic.id, partitions }],
+  };
   const deadline = client.deadline();
   return client.cluster.persist(what, deadline, async () => {
     const broker = await client.leaderOf({ topic: topic.name, partition }, deadline);
@@ -155,7 +161,9 @@ function checkedBytes(source: PartitionToCopy, batches: readonly StoredBatch[]):
   let size = 0;
   for (const { bytes, lastOffset, isLegacy } of batches) {
     if (!isLegacy && !recordBatch.isCrcValid(bytes, 0))
-      throw new StartError(`${nameOf(source)} is corrupt on its leader: the batch up to offset ${lastOffset} has a wrong CRC.`);
+      throw new StartError(
+        `${nameOf(source)} is corrupt on its leader: the batch up to offset ${lastOffset} has a wrong CRC.`,
+      );
     size += bytes.length;
   }
   const { buffer, byteOffset } = (batches[0] as StoredBatch).bytes;

@@ -3,7 +3,7 @@
  *
  * It is stored as two lines of JSON. The first has the format and the CRC-32C of the second.
  */
-import type { Acl, Quota } from "@samsa/client";
+import type { Acl, Quota } from "@samsa/client/internals";
 import { crc32c } from "@samsa/protocol/records";
 import { StartError } from "../calling/start-error.ts";
 

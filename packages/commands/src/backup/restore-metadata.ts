@@ -48,7 +48,10 @@ export async function restoreSettings(
   }
 }
 
-export async function restoreGroup(client: BackupClient, { groupId, isShareGroup, offsets }: GroupBackup): Promise<void> {
+export async function restoreGroup(
+  client: BackupClient,
+  { groupId, isShareGroup, offsets }: GroupBackup,
+): Promise<void> {
   const { admin, cluster } = client;
   const startOffsets = offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
   await cluster.persist(`restoring group ${groupId}`, client.deadline(), async () => {
@@ -66,7 +69,9 @@ export async function restoreAccess(
   const { admin } = client;
   // A user who has a password here must not get the old one for another mechanism.
   const present = Map.groupBy(target.credentials, ({ name }) => name);
-  const kept = credentials.filter((saved) => present.get(saved.name)?.some((each) => each.salt === saved.salt) === false);
+  const kept = credentials.filter(
+    (saved) => present.get(saved.name)?.some((each) => each.salt === saved.salt) === false,
+  );
   const keptNames = [...new Set(kept.map(({ name }) => name))];
   if (kept.length > 0) warn(`These users exist, and keep their current passwords: ${shortList(keptNames)}.`);
   const [broker = -1] = await client.brokers();
@@ -83,7 +88,8 @@ export async function restoreAccess(
   const changes = quotas.map(({ entity, values }) => {
     const own = presentQuotas.find((each) => isDeepStrictEqual(each.entity, entity))?.values;
     const set = { ...values, ...own };
-    if (!isDeepStrictEqual(set, { ...own, ...values })) warn(`The cluster keeps its own quotas of ${JSON.stringify(entity)}.`);
+    if (!isDeepStrictEqual(set, { ...own, ...values }))
+      warn(`The cluster keeps its own quotas of ${JSON.stringify(entity)}.`);
     return { entity, set };
   });
   for (const some of inChunks(changes)) allSucceeded(await admin.quotas.alter(some));

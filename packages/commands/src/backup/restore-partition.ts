@@ -38,7 +38,11 @@ export async function restorePartition(context: RestoreContext, saved: Partition
   let endOffset = 0;
   const send = async (batches: Buffer, nextOffset: number, logStartOffset = -1): Promise<void> => {
     const position = { topicId, partitionIndex: partition, previousEndOffset: endOffset, logStartOffset };
-    await client.send(`restoring ${topic}-${partition}`, saved, api, { ...position, timeoutMs: client.timeoutMs, batches });
+    await client.send(`restoring ${topic}-${partition}`, saved, api, {
+      ...position,
+      timeoutMs: client.timeoutMs,
+      batches,
+    });
     endOffset = nextOffset;
   };
   /** The epochs of the producers with an open transaction. */

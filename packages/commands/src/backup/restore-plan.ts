@@ -1,5 +1,5 @@
 /** Decides what a restore writes, and refuses it before the first write if the cluster or the backup does not allow it. */
-import type { TopicToCreate } from "@samsa/client";
+import type { TopicToCreate } from "@samsa/client/internals";
 import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import { recordBatch, storedBatches } from "@samsa/protocol/records";
 import { StartError } from "../calling/start-error.ts";
@@ -47,23 +47,35 @@ export async function planRestore(
   const brokers = await client.supportingBrokers();
   const target = await client.exportMetadata(brokers[0] ?? -1);
   const existing = new Map(
-    target.topics.filter(({ name }) => target.unfinishedRestores.get(name) !== manifest.id).map(({ name, id }) => [name, id]),
+    target.topics
+      .filter(({ name }) => target.unfinishedRestores.get(name) !== manifest.id)
+      .map(({ name, id }) => [name, id]),
   );
   const schemas = selection.withoutSchemas ? undefined : manifest.topics.find(({ name }) => name === schemasTopic);
   const saved = selectedTopics(manifest, selection.topics).filter(({ name }) => name !== schemasTopic);
   if (schemas !== undefined && !existing.has(schemasTopic)) saved.unshift(schemas);
   refuseExisting(saved.map(({ name }) => name).filter((name) => existing.has(name)));
   const warnings: string[] = [];
-  const topics = saved.map((topic) => ({ saved: topic, creation: creationOf(topic, manifest, target, brokers.length) }));
+  const topics = saved.map((topic) => ({
+    saved: topic,
+    creation: creationOf(topic, manifest, target, brokers.length),
+  }));
   const warnOf = (text: string, isAffected: (topic: PlannedTopic) => boolean): void => {
     const names = topics.filter(isAffected).map(({ creation }) => creation.name);
     if (names.length > 0) warnings.push(`${text}: ${shortList(names)}.`);
   };
-  warnOf("The cluster has too few brokers, so these topics get fewer replicas", (topic) => topic.saved.replicationFactor > brokers.length);
+  warnOf(
+    "The cluster has too few brokers, so these topics get fewer replicas",
+    (topic) => topic.saved.replicationFactor > brokers.length,
+  );
   if (!target.hasRemoteStorage)
-    warnOf("The cluster has no remote storage, so these topics keep all records on its disks", (topic) => topic.saved.configs["remote.storage.enable"] === "true");
+    warnOf(
+      "The cluster has no remote storage, so these topics keep all records on its disks",
+      (topic) => topic.saved.configs["remote.storage.enable"] === "true",
+    );
   const fresh = topics.map(({ creation }) => creation).filter(({ name }) => !target.unfinishedRestores.has(name));
-  for (const creations of inRequests(fresh)) allSucceeded(await client.admin.topics.create(creations, { validateOnly: true }));
+  for (const creations of inRequests(fresh))
+    allSucceeded(await client.admin.topics.create(creations, { validateOnly: true }));
   const hasAcls = selection.topics === undefined && !selection.withoutAcls && manifest.acls.length > 0;
   if (hasAcls && (await client.acls()) === undefined)
     throw new StartError(
@@ -118,7 +130,9 @@ async function groupsToRestore(
     .map((group) => ({ ...group, offsets: group.offsets.filter(({ topic }) => names.has(topic)) }))
     .filter(({ offsets }) => offsets.length > 0);
   const ids = new Set(groups.map(({ groupId }) => groupId));
-  const active = (await admin.groups.list()).filter(({ groupId, state }) => ids.has(groupId) && !/^(?:empty|dead)$/i.test(state));
+  const active = (await admin.groups.list()).filter(
+    ({ groupId, state }) => ids.has(groupId) && !/^(?:empty|dead)$/i.test(state),
+  );
   if (active.length > 0)
     throw new StartError(
       `Nothing is restored, because these groups have members: ${shortList(active.map(({ groupId }) => groupId))}.\nStop them, or restore with --without-groups.`,

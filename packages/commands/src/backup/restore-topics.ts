@@ -18,7 +18,10 @@ const operation = { set: 0, delete: 1 };
 const retentionPauseMsMax = 24 * 60 * 60 * 1000;
 
 /** Replaces the topics that an interrupted restore of this backup has left. Resolves with the new ids by name. */
-export async function createTopics(client: BackupClient, { topics, target }: RestorePlan): Promise<Map<string, string>> {
+export async function createTopics(
+  client: BackupClient,
+  { topics, target }: RestorePlan,
+): Promise<Map<string, string>> {
   const { admin } = client;
   const creations = topics.map(({ creation }) => creation);
   const unfinished = creations.map(({ name }) => name).filter((name) => target.unfinishedRestores.has(name));
@@ -26,7 +29,10 @@ export async function createTopics(client: BackupClient, { topics, target }: Res
   const ids = new Map<string, string>();
   for (const some of inRequests(creations))
     for (const { name, id } of allSucceeded(await admin.topics.create(some))) ids.set(name, id);
-  await untilAllBrokersHave(client, (metadata) => metadata.topics.filter(({ name, id }) => ids.get(name) === id).length === ids.size);
+  await untilAllBrokersHave(
+    client,
+    (metadata) => metadata.topics.filter(({ name, id }) => ids.get(name) === id).length === ids.size,
+  );
   return ids;
 }
 
@@ -61,7 +67,9 @@ export async function openTopics(
       if (failed !== undefined) throw KafkaError.ofCode(failed.errorCode, what, failed.errorMessage);
     });
   }
-  await untilAllBrokersHave(client, (metadata) => topics.every(({ saved }) => !metadata.unfinishedRestores.has(saved.name)));
+  await untilAllBrokersHave(client, (metadata) =>
+    topics.every(({ saved }) => !metadata.unfinishedRestores.has(saved.name)),
+  );
   return paused;
 }
 

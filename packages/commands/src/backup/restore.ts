@@ -41,10 +41,17 @@ interface RestoreRun {
 const producerIdMargin = 1_000_000;
 
 export function define(command: Command, terminal: Terminal): void {
-  const addNames = (text: string, names: readonly string[] = []) => [...names, ...text.split(",").map((name) => name.trim())];
+  const addNames = (text: string, names: readonly string[] = []) => [
+    ...names,
+    ...text.split(",").map((name) => name.trim()),
+  ];
   command
     .argument("<location>", "a folder, or s3://BUCKET/PREFIX")
-    .option("--topics <names>", "restore only these comma-separated topics, with their groups and the schemas", addNames)
+    .option(
+      "--topics <names>",
+      "restore only these comma-separated topics, with their groups and the schemas",
+      addNames,
+    )
     .option("--backup <number>", "the backup to restore (default: the latest)", parseWholeNumber)
     .option("--list", "list the backups; needs no cluster")
     .addOption(new Option("--check", "read and check the backup; needs no cluster").conflicts("list"))
@@ -66,12 +73,17 @@ async function chosenManifest(location: BackupLocation, requested: number | unde
   const numbers = await location.numbers();
   const number = requested ?? numbers.at(-1) ?? 1;
   if (!numbers.includes(number)) {
-    const hint = numbers.length === 0 ? "The location is wrong, or its first backup has not finished." : "--list shows the backups.";
+    const hint =
+      numbers.length === 0
+        ? "The location is wrong, or its first backup has not finished."
+        : "--list shows the backups.";
     throw new StartError(`${location.manifestUrl(number)} is missing. ${hint}`);
   }
   const manifest = await location.readManifest(number);
   if (manifest !== undefined) return manifest;
-  throw new StartError(`The backup is damaged: ${location.manifestUrl(number)} has a wrong checksum.\n--backup NUMBER restores an older backup.`);
+  throw new StartError(
+    `The backup is damaged: ${location.manifestUrl(number)} has a wrong checksum.\n--backup NUMBER restores an older backup.`,
+  );
 }
 
 function summaryOf({ number: backup, timestamp, clusterId }: Manifest, topics: readonly TopicBackup[]) {
@@ -106,7 +118,10 @@ async function check({ terminal, location, manifest, options }: RestoreRun): Pro
 async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   const { terminal, location, manifest, options } = run;
   const { topics: planned, schemasToMerge } = await planRestore(client, manifest, options);
-  const checked = await checkRecords(terminal, location, [...planned.map(({ saved }) => saved), ...(schemasToMerge ? [schemasToMerge] : [])]);
+  const checked = await checkRecords(terminal, location, [
+    ...planned.map(({ saved }) => saved),
+    ...(schemasToMerge ? [schemasToMerge] : []),
+  ]);
   const connectors = new Map<string, string[]>();
   for (const { saved } of planned) connectors.set(saved.name, await runningConnectors(location, saved));
   // Again, because the check may have taken hours.
@@ -126,20 +141,30 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   let pausedRetention: string[];
   try {
     const ids = await createTopics(client, plan);
-    const firstProducerId = await reserveProducerIds(client, Math.max(checked.producerIdCount, manifest.nextProducerId) + producerIdMargin);
+    const firstProducerId = await reserveProducerIds(
+      client,
+      Math.max(checked.producerIdCount, manifest.nextProducerId) + producerIdMargin,
+    );
     const groupIds = new Set(plan.groups.map(({ groupId }) => groupId));
     const settings = manifest.settings.filter(({ type, name }) => isWhole || (type === "group" && groupIds.has(name)));
     await restoreSettings(client, settings, plan.target, warn);
     // Before the records, because a consumer that starts too early would block its group's offsets.
     await transfer.each(plan.groups, (group) => restoreGroup(client, group));
     const partitions = topics.flatMap(({ name: topic, partitions: saved }) =>
-      saved.map((each, partition) => ({ ...each, topic, partition, topicId: ids.get(topic) ?? "", connectorsToPause: connectors.get(topic) ?? [] })),
+      saved.map((each, partition) => ({
+        ...each,
+        topic,
+        partition,
+        topicId: ids.get(topic) ?? "",
+        connectorsToPause: connectors.get(topic) ?? [],
+      })),
     );
     await transfer.each(partitions, async (partition) => {
       const aborted = await restorePartition({ client, location, transfer, firstProducerId }, partition);
       abortedTransactions += aborted;
     });
-    if (isWhole) await restoreAccess(client, { ...manifest, acls: options.withoutAcls ? [] : manifest.acls }, plan.target, warn);
+    if (isWhole)
+      await restoreAccess(client, { ...manifest, acls: options.withoutAcls ? [] : manifest.acls }, plan.target, warn);
     pausedRetention = await openTopics(client, plan, checked.oldestTimestamps);
   } catch (error) {
     if (!isUserFacingError(error)) throw error;
@@ -148,7 +173,14 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     );
   }
   const pausedConnectors = [...connectors.values()].flat();
-  const result = { ...summaryOf(manifest, topics), groups: plan.groups.map(({ groupId }) => groupId), abortedTransactions, pausedConnectors, pausedRetention, warnings };
+  const result = {
+    ...summaryOf(manifest, topics),
+    groups: plan.groups.map(({ groupId }) => groupId),
+    abortedTransactions,
+    pausedConnectors,
+    pausedRetention,
+    warnings,
+  };
   print(terminal, options, result, () => {
     const restored = `Restored backup ${manifest.number} of ${readableTime(manifest.timestamp)}. Topics: ${topics.length}, groups: ${plan.groups.length}, records: ${readableSize(result.sizeInBytes)}.`;
     return `${[restored, ...nextSteps(topics, pausedConnectors, pausedRetention)].join("\n")}\n`;
@@ -164,13 +196,29 @@ async function mergeSchemas(client: BackupClient, location: BackupLocation, topi
     );
 }
 
-function nextSteps(topics: readonly TopicBackup[], connectors: readonly string[], pausedRetention: readonly string[]): string[] {
+function nextSteps(
+  topics: readonly TopicBackup[],
+  connectors: readonly string[],
+  pausedRetention: readonly string[],
+): string[] {
   const namesOf = (isAffected: (topic: TopicBackup) => boolean) => topics.filter(isAffected).map(({ name }) => name);
   const steps: [readonly string[], string][] = [
-    [pausedRetention, "Retention resumes within a day in these topics, and then deletes their expired records unless retention.ms is raised"],
-    [connectors, "These connectors are paused. Their other systems may be ahead of the backup; check that, then run samsa connect resume NAME"],
-    [namesOf(({ name }) => name.endsWith("-changelog")), "Before SQL or a streams application starts, delete its state directory, which may be ahead of these changelogs"],
-    [namesOf(({ configs }) => Boolean(configs["samsa.table.name"])), "Iceberg tables that still exist are not continued; samsa tables shows how to replace them for these topics"],
+    [
+      pausedRetention,
+      "Retention resumes within a day in these topics, and then deletes their expired records unless retention.ms is raised",
+    ],
+    [
+      connectors,
+      "These connectors are paused. Their other systems may be ahead of the backup; check that, then run samsa connect resume NAME",
+    ],
+    [
+      namesOf(({ name }) => name.endsWith("-changelog")),
+      "Before SQL or a streams application starts, delete its state directory, which may be ahead of these changelogs",
+    ],
+    [
+      namesOf(({ configs }) => Boolean(configs["samsa.table.name"])),
+      "Iceberg tables that still exist are not continued; samsa tables shows how to replace them for these topics",
+    ],
   ];
   return steps.filter(([names]) => names.length > 0).map(([names, text]) => `${text}: ${shortList(names)}.`);
 }

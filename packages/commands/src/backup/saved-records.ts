@@ -57,5 +57,5 @@ export async function runningConnectors(location: BackupLocation, topic: TopicBa
     if (kind === "target-state" && /"(?:PAUSED|STOPPED)"/.test(value ?? "")) halted.add(name);
     else if (kind === "target-state" || value === null) halted.delete(name);
   }
-  return [...connectors.difference(halted)];
+  return [...connectors].filter((name) => !halted.has(name));
 }

@@ -46,10 +46,19 @@ async function read(client: BackupClient, holds: BrokerHolds, before: ExportedMe
   const late = topics.filter(({ id, partitionCount }) => early.get(id)?.length !== partitionCount);
   const ends = new Map([
     ...early,
-    ...(await offsetsAt(client, late.filter((topic) => !hasSchemas(topic)), "latest")),
+    ...(await offsetsAt(
+      client,
+      late.filter((topic) => !hasSchemas(topic)),
+      "latest",
+    )),
     ...(await offsetsAt(client, late.filter(hasSchemas), "latest")),
   ]);
-  return { timestamp, metadata, groups, topics: topics.map((topic) => ({ ...topic, endOffsets: ends.get(topic.id) ?? [] })) };
+  return {
+    timestamp,
+    metadata,
+    groups,
+    topics: topics.map((topic) => ({ ...topic, endOffsets: ends.get(topic.id) ?? [] })),
+  };
 }
 
 function usableTopics({ topics, unfinishedRestores }: ExportedMetadata): TopicMetadata[] {

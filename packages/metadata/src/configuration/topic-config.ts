@@ -5,8 +5,8 @@
 import assert from "node:assert";
 import type { LogConfig } from "@samsa/protocol/log-config";
 import type { BrokerConfig } from "./broker-config.ts";
-import { configDefinition } from "./keys/config-definition.ts";
 import { retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
+import { configDefinition } from "./keys/config-definition.ts";
 import type { ConfigValue } from "./keys/config-value.ts";
 
 /**

@@ -30,8 +30,6 @@ import { createDelegationTokenRequest } from "@samsa/protocol/messages/create-de
 import { createDelegationTokenResponse } from "@samsa/protocol/messages/create-delegation-token-response";
 import { createPartitionsRequest } from "@samsa/protocol/messages/create-partitions-request";
 import { createPartitionsResponse } from "@samsa/protocol/messages/create-partitions-response";
-import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
-import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
 import { createTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
 import { createTopicsResponse } from "@samsa/protocol/messages/create-topics-response";
 import { deleteAclsRequest } from "@samsa/protocol/messages/delete-acls-request";
@@ -48,6 +46,8 @@ import { listPartitionReassignmentsRequest } from "@samsa/protocol/messages/list
 import { listPartitionReassignmentsResponse } from "@samsa/protocol/messages/list-partition-reassignments-response";
 import { renewDelegationTokenRequest } from "@samsa/protocol/messages/renew-delegation-token-request";
 import { renewDelegationTokenResponse } from "@samsa/protocol/messages/renew-delegation-token-response";
+import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
+import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
 import { unregisterBrokerRequest } from "@samsa/protocol/messages/unregister-broker-request";
 import { unregisterBrokerResponse } from "@samsa/protocol/messages/unregister-broker-response";
 import { unregisterControllerRequest } from "@samsa/protocol/messages/unregister-controller-request";

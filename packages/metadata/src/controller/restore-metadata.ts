@@ -37,7 +37,11 @@ export const restoreMetadata: ControlOperation<RestoreMetadataRequest, RestoreMe
       records.push({ type: "UserScramCredentialRecord", version: 0, message });
     }
     if (producerIdCount > 0)
-      records.push({ type: "ProducerIdsRecord", version: 0, message: { brokerId: -1, brokerEpoch: -1, nextProducerId } });
+      records.push({
+        type: "ProducerIdsRecord",
+        version: 0,
+        message: { brokerId: -1, brokerEpoch: -1, nextProducerId },
+      });
     return { records, isDivisible: true, response: { errorCode: errorCode.NONE, errorMessage: null, firstProducerId } };
   },
   refuse: (_request, error) => refuse(error),

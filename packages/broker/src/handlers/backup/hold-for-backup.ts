@@ -3,7 +3,7 @@
  *
  * With `pauseCommits`, the response waits until every commit of this broker's coordinators has all its markers.
  */
-import { listOfPartition, transactionFilter } from "@samsa/coordinator";
+import { listTransactions, transactionFilter } from "@samsa/coordinator";
 import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { holdForBackupRequest } from "@samsa/protocol/messages/hold-for-backup-request";
@@ -40,7 +40,7 @@ export const holdForBackup = defineHandler({
     const filter = isPausing ? await transactionFilter(committing) : undefined;
     while (filter !== undefined) {
       if (!backupHolds.hasRunningCommits) {
-        const lists = await transactions.runAll(listOfPartition, filter, requestContextOf(exchange));
+        const lists = await transactions.runAll(listTransactions, filter, requestContextOf(exchange));
         if (lists.every((list) => list.errorCode === errorCode.NONE && list.transactionStates.length === 0)) break;
       }
       if (!backupHolds.stateOf(backupId).isPaused) {

@@ -13,7 +13,7 @@ import { recordBatch, storedBatches } from "@samsa/protocol/records";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import { defineHandler } from "../handler.ts";
-import { AwaitedReplication } from "../records/awaited-replication.ts";
+import { DelayedProduce } from "../records/delayed-produce.ts";
 
 export const restoreRecords = defineHandler({
   name: "RESTORE_RECORDS",
@@ -34,7 +34,7 @@ export const restoreRecords = defineHandler({
     frame.retain();
     let error = await append(partition, request, frame).finally(() => frame.release());
     if (error === errorCode.NONE) {
-      const replication = new AwaitedReplication(world.clock, request.timeoutMs);
+      const replication = new DelayedProduce(world.clock, request.timeoutMs);
       error = await new Promise<number>((resolve) => replication.add(partition, log.logEndOffset, resolve));
       replication.end();
     }
