@@ -63,6 +63,16 @@ test("when all records have expired, the active segment is rolled and offsets co
   assert.strictEqual((await t.append(batchOf({ values: ["next"] }))).baseOffset, 5);
 });
 
+test("expired records stay until the pause of retention after a restore has ended", async () => {
+  const t = await filled(5, { retentionMs: 1000 });
+  t.log.updateConfig({ ...t.log.config, retentionResumeMs: t.world.clock.nowMs() + 1 });
+  await enforce(t);
+  assert.strictEqual(t.log.logStartOffset, 0);
+  t.log.updateConfig({ ...t.log.config, retentionResumeMs: t.world.clock.nowMs() });
+  await enforce(t);
+  assert.strictEqual(t.log.logStartOffset, 5);
+});
+
 test("on a full disk that prevents a roll, retention deletes all but the active segment and nothing goes offline", async () => {
   const t = await filled(5, { retentionMs: 1000 });
   const before = await logs(t);
