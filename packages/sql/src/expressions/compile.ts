@@ -77,7 +77,7 @@ class ScopedCompiler implements Compiler {
       case "like":
         return compileLike(node, this.compile(node.value), this.compile(node.pattern));
       case "in":
-        return compileIn(node, this.compile(node.value), this.#compileAll(node.list));
+        return compileIn(node, this.compile(node.value), this.#compileAll(node.list).map(reportingNullOperands));
       case "field":
         return compileField(node, this.compile(node.of));
       case "subscript":
@@ -88,8 +88,8 @@ class ScopedCompiler implements Compiler {
         return this.#compileCast(node);
       case "case":
         return compileCase(node, {
-          subject: node.subject && this.compile(node.subject),
-          whens: node.branches.map(({ when }) => this.compile(when)),
+          subject: node.subject && reportingNullOperands(this.compile(node.subject)),
+          whens: node.branches.map(({ when }) => reportingNullOperands(this.compile(when))),
           results: node.branches.map(({ result }) => this.compile(result)),
           otherwise: node.otherwise && this.compile(node.otherwise),
         });

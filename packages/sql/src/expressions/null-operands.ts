@@ -10,16 +10,14 @@ export const nullOperandMisfit =
   "Arithmetic or || with NULL makes the whole expression NULL. Use IFNULL on the operand itself.";
 
 const typesThatTakeNull: ReadonlySet<Expression["type"]> = new Set([
-  "case",
   "is null",
   "is distinct",
-  "in",
   "array",
   "map",
   "struct",
 ] as const);
 
-/** Whether the node can have a value although one of its parts is NULL. Calls know that from their function. */
+/** Whether the node can have a value although one of its parts is NULL. Calls, CASE and IN report that themselves. */
 export function takesNull(node: Expression): boolean {
   return typesThatTakeNull.has(node.type) || (node.type === "infix" && node.operator === "OR");
 }

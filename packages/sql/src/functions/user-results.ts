@@ -11,10 +11,15 @@ export function withCheckedResults(definition: SqlFunction): SqlFunction {
       ...definition,
       create(types, constants) {
         const aggregator = definition.create(types, constants);
-        // The aggregator may be an instance of a class, so it is not copied.
-        return Object.create(aggregator, {
-          result: { value: (state: never) => checkedValue(aggregator.result(state), types.result) },
-        });
+        // The aggregator may be an instance of a class with private fields, so its methods need it as `this`.
+        return {
+          initial: aggregator.initial.bind(aggregator),
+          add: aggregator.add.bind(aggregator),
+          merge: (one, other) => aggregator.merge(one, other),
+          result: (state) => checkedValue(aggregator.result(state), types.result),
+          ...(aggregator.subtract && { subtract: aggregator.subtract.bind(aggregator) }),
+          ...(aggregator.misfit && { misfit: aggregator.misfit.bind(aggregator) }),
+        };
       },
     };
   const create: typeof definition.create = (types) => {

@@ -7,7 +7,20 @@ import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
 const cents = { initial: () => 0, add: () => 12.5, merge: () => 0, result: (state: number) => state };
+class Weighted {
+  readonly #weight = -1;
+  initial(): number {
+    return this.#weight + 1;
+  }
+  add(sum: number, value: number): number {
+    return sum + value * this.#weight;
+  }
+  merge = (one: number, other: number): number => one + other;
+  result = (sum: number): number => sum;
+}
+
 const functions = [
+  aggregate("WEIGHTED", ["INT"], "INT", new Weighted()),
   scalar("HALF", ["INT"], "INT", (value: number) => value / 2),
   scalar("SAME", ["BIGINT"], "BIGINT", (value: number) => BigInt(value)),
   tableFunction("TEXTS", ["INT"], "INT", () => () => ["1"]),
@@ -73,6 +86,12 @@ const expressions: [expression: string, json: string, reasons: RegExp][] = [
   ["PARSE_TIMESTAMP('2026-02-30', 'yyyy-MM-dd')", '"2026-02-28T00:00:00.000"', /no day 30/],
   ["ABS(n + 1) * 2", "null", none],
   ["n + IFNULL(i - 1, 0)", "null", none],
+  ["CASE WHEN i > 0 THEN n * 2 ELSE 0 END", "null", none],
+  ["CASE WHEN n * 2 > 0 THEN 1 ELSE 0 END", "null", wholeNull],
+  ["CASE n * 2 WHEN 2 THEN 1 ELSE 0 END", "null", wholeNull],
+  ["IFNULL(CASE WHEN i > 0 THEN n * 2 END, 0)", "null", wholeNull],
+  ["n + 1 IN (1, 2)", "null", none],
+  ["i IN (n + 1, i)", "null", wholeNull],
   ["IFNULL(n + 1, 0)", "null", wholeNull],
   ["ARRAY[STRUCT(x := n + 1, y := i)]", "null", wholeNull],
   ["n + 1 > 0 OR i > 0", "null", wholeNull],
@@ -90,6 +109,8 @@ const expressions: [expression: string, json: string, reasons: RegExp][] = [
   ["HALF(i)", "null", /^HALF failed: The result has the number 1073741823\.5, which is not a value of INT/],
   ["SAME(1) = 1", "true", none],
   ["EXPLODE(ARRAY[1]) + IFNULL(TEXTS(i), 0)", "1", /the string 1, which is not a value of INT/],
+  ["WEIGHTED(i)", "-2147483647", none],
+  ["ENTRIES(AS_MAP(ARRAY[2, n, 1], ARRAY[1, 2, 3]), true)[1]->k", "1", /^A key of the MAP is NULL[^\n]*$/],
   ["CENTS(i)", "null", /the number 12\.5, which is not a value of DECIMAL/],
   ["ARRAY_SORT(ARRAY[ARRAY[10], ARRAY[9, n], ARRAY[9, 1], ARRAY[9]])", "[[9],[9,1],[9,null],[10]]", none],
   ["REDUCE(ARRAY[0.5, 0.5, 0.5], 1.0, (s, x) => s * x)", "0.13", /^0\.125 is rounded to 0\.13\.$/],
@@ -221,6 +242,8 @@ test("a stream reports a renamed field of its JSON keys", async (context) => {
   const service = await open(context, "STREAM t (a INT KEY, b INT KEY, n INT)", "FORMAT = 'JSON'", copy);
   assert.equal(reasonsAfter(service, {}, '{"a":1,"b":2,"c":3}'), "");
   assert.match(reasonsAfter(service, {}, '{"a":1,"c":2}'), /^The key has no field for B/);
+  assert.deepEqual(await rowTexts(service, "SELECT a, b FROM t;"), ["[1,2]", "[1,null]"]);
+  assert.match(takeReasons(service), /^The key has no field for B[^\n]*$/);
 });
 
 test("a column reads the JSON field with its exact name, also after one in another case", async (context) => {

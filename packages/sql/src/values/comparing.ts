@@ -24,26 +24,24 @@ function isSameMap(one: ReadonlyMap<SqlValue, SqlValue>, other: ReadonlyMap<SqlV
 
 /**
  * Returns a negative number if `one` is smaller. Texts are compared by UTF-16 code units, as in Java, and bytes as
- * unsigned. NaN is the greatest DOUBLE, as in Java.
+ * unsigned. NaN is the greatest DOUBLE, as in Java, and NULL is greater than any value.
  */
 export function compareValues(one: SqlValue, other: SqlValue): number {
   if (ArrayBuffer.isView(one) && ArrayBuffer.isView(other)) return Buffer.compare(one, other);
   if (one === other) return 0;
+  if (one === null || other === null) return one === null ? 1 : -1;
   if (typeof one === "object")
     return compareLists([...(one as Iterable<SqlValue>)], [...(other as Iterable<SqlValue>)]);
   if (Number.isNaN(other)) return Number.isNaN(one) ? 0 : -1;
   return (one as number) < (other as number) ? -1 : 1;
 }
 
-/** The first item, field or entry that differs decides. NULL is the greatest. */
+/** The first item, field or entry that differs decides. */
 function compareLists(one: Row, other: Row): number {
   for (const [index, item] of one.entries()) {
     const otherItem = other[index];
     if (otherItem === undefined) break;
-    const order =
-      item === null || otherItem === null
-        ? Number(item === null) - Number(otherItem === null)
-        : compareValues(item, otherItem);
+    const order = compareValues(item, otherItem);
     if (order !== 0) return order;
   }
   return one.length - other.length;

@@ -49,7 +49,8 @@ function changeReader(
   previous?: (key: Key) => Row | undefined,
 ): (batch: readonly StoredRecord[], apply: (change: RowChange, position: Position) => void) => Promise<void> {
   const changes = new SourceChanges(step, log);
-  const keys = keyBytes(step.source.window);
+  // `latestRecords` has checked the keys of a table.
+  const keys = step.source.kind === "TABLE" ? keyBytes(step.source.window) : sourceKeys(step.source, log);
   return async (batch, apply) => {
     for (const stored of batch) {
       const { value, timestamp } = stored;
