@@ -11,7 +11,8 @@ import { type Converter, ConverterUnavailableError } from "../converter.ts";
 import { registryConverters } from "./index.ts";
 
 const registry = new FakeRegistry();
-const world = createRealWorld({ logger: silentLogger });
+const warnings: string[] = [];
+const world = createRealWorld({ logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
 let port = 0;
 before(async () => {
   port = await registry.listen(world);
@@ -91,6 +92,23 @@ function meaningOf({ schema }: Data): unknown {
   const after = schema?.fields?.find(({ field }) => field === "after");
   return [schema?.name, after?.name, after?.fields?.map(({ field, type, name }) => [field, type, name])];
 }
+
+test("protobuf: a null list or map is written as an empty one, which is logged once for each field", async () => {
+  const converter = converterNamed("protobuf");
+  const schema = struct({
+    tags: { type: "array", items: { type: "string" }, optional: true },
+    sizes: { type: "map", keys: { type: "string" }, values: { type: "int32", optional: true }, optional: true },
+    note: { type: "string", optional: true },
+  });
+  const through = async (value: object) =>
+    (await converter.fromBytes("nulls", await converter.toBytes("nulls", { schema, value }))).value;
+  warnings.length = 0;
+  const kept = { tags: [], sizes: { a: 0 }, note: null };
+  assert.deepEqual([await through(kept), warnings.length], [kept, 0]);
+  for (const note of ["a", "b"])
+    assert.deepEqual(await through({ tags: null, sizes: null, note }), { tags: [], sizes: {}, note });
+  assert.match(warnings.join("\n"), /^The field tags of nulls is null[^\n]*\nThe field sizes of nulls is null[^\n]*$/);
+});
 
 test("null is replaced with the field's default only if that is configured", async () => {
   const schema: Schema = {

@@ -24,14 +24,15 @@ export class RegistryConverter implements Converter {
   readonly #writers: SchemaWriters;
   readonly #readers = new Map<string, Reader>();
 
-  constructor(options: Omit<SchemaWritersOptions, "isKey" | "schemas">, { isKey, world }: ConverterContext) {
+  constructor(options: Omit<SchemaWritersOptions, "isKey" | "schemas" | "warn">, { isKey, world }: ConverterContext) {
     const logger = loggerOf({ logger: world.logger });
     const registry: RegistryOptions = { ...options.registry, world, logger };
     this.structs = { hasSchema: true, decimals: options.format.decimals };
     this.#part = isKey ? "key" : "value";
     this.#schemas = new SchemaStore(new RegistryApi(world, logger, optionsOf(registry, logger)), world.clock);
     this.#values = registryValue({ schemas: this.#schemas, reader: undefined }, undefined);
-    this.#writers = new SchemaWriters({ ...options, registry, isKey, schemas: this.#schemas });
+    const warn = (message: string): void => world.logger.warn(message);
+    this.#writers = new SchemaWriters({ ...options, registry, isKey, warn, schemas: this.#schemas });
   }
 
   toBytes(topic: string, { schema, value }: Data): Buffer | null | Promise<Buffer> {

@@ -5,7 +5,7 @@
 import { KafkaError, type ValueType } from "@samsa/client";
 import { Registry } from "@samsa/registry";
 import { RegistryError, type RegistryOptions } from "@samsa/registry/api";
-import { omitNulls, sanitizeName, schemaText, typeOfSchema } from "@samsa/registry/types";
+import { type AnnotatedType, omitNulls, sanitizeName, schemaText, typeOfSchema } from "@samsa/registry/types";
 import type { SchemaStore } from "@samsa/registry/values";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
@@ -29,6 +29,7 @@ export interface SchemaWritersOptions {
   /** Whether a field that is null gets its default, as those that are missing. */
   readonly replacesNull: boolean;
   readonly isKey: boolean;
+  readonly warn: (message: string) => void;
   readonly registers: boolean;
   readonly normalizes: boolean;
   readonly strategy: SubjectStrategy;
@@ -63,7 +64,7 @@ export class SchemaWriters {
   }
 
   async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
-    const { format, replacesNull } = this.#options;
+    const { format } = this.#options;
     const subject = this.#subjectOf(topic, schema);
     const text = schemaText(format.type, registryTypeOf(schema, format.decimals), {
       dialect: "connect",
@@ -72,7 +73,7 @@ export class SchemaWriters {
       isClosed: !format.isOpen || isInferred,
     });
     const source = { schemaType: format.type, schema: text, references: [], dependencies: new Map() };
-    const change = registryValueWriter(schema, typeOfSchema(source), replacesNull);
+    const change = this.#valueWriter(topic, schema, typeOfSchema(source));
     return this.#keep(topic, schema, change, await this.#typeOf(subject, text));
   }
 
@@ -84,10 +85,19 @@ export class SchemaWriters {
     const type = stored && typeOfSchema(stored.source);
     const schema = type && schemaOfType(type);
     if (type !== undefined && schema !== undefined) {
-      const [change, omit] = [registryValueWriter(schema, type, this.#options.replacesNull), omitNulls(type)];
+      const [change, omit] = [this.#valueWriter(topic, schema, type), omitNulls(type)];
       this.#keep(topic, schema, (value) => omit(change(value)), await this.#typeOf(subject, undefined));
     }
     this.#inferred.set(topic, schema);
+  }
+
+  #valueWriter(topic: string, schema: Schema, type: AnnotatedType): (value: unknown) => unknown {
+    const { replacesNull, warn } = this.#options;
+    const onLostNull = (field: string): void =>
+      warn(
+        `The field ${field} of ${topic} is null, which its schema cannot keep. Readers get its default or empty value.`,
+      );
+    return registryValueWriter(schema, type, { replacesNull, onLostNull });
   }
 
   #typeOf(subject: string, text: string | undefined): Promise<ValueType<unknown>> {

@@ -7,12 +7,31 @@ import { physicalTypeOf, typeOfValues } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
 
-/** `type` is that of the registered schema. `replacesNull`: a field that is null gets its default. */
-export function registryValueWriter(schema: Schema, type: AnnotatedType, replacesNull: boolean): ValueMapper {
-  const change = presentWriterOf(schema, physicalTypeOf(type), replacesNull);
+interface WriteOptions {
+  /** A field that is null gets its default. */
+  readonly replacesNull: boolean;
+  /** Called once for each field whose null the format cannot keep. */
+  readonly onLostNull: (field: string) => void;
+}
+
+/** `type` is that of the registered schema. */
+export function registryValueWriter(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
+  const change = presentWriterOf(schema, physicalTypeOf(type), options);
   return (value) => {
-    const given = value === undefined || (value === null && replacesNull) ? (schema.default ?? null) : value;
+    const given = value === undefined || (value === null && options.replacesNull) ? (schema.default ?? null) : value;
     return given === null ? null : change(given);
+  };
+}
+
+function reportingNull(write: ValueMapper, report: () => void): ValueMapper {
+  let isReported = false;
+  return (value) => {
+    const written = write(value);
+    if (value === null && written === null && !isReported) {
+      isReported = true;
+      report();
+    }
+    return written;
   };
 }
 
@@ -21,21 +40,23 @@ function encoding(from: Type, to: Type): ValueMapper {
   return (value) => encode(orThrow(decode(value)));
 }
 
-function presentWriterOf(schema: Schema, type: AnnotatedType, replacesNull: boolean): ValueMapper {
+function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
   switch (type.kind) {
     case "struct":
       return structMapper(
         (schema.fields ?? []).map((field, index) => {
           const written = type.fields[index];
           if (written === undefined) throw new Error(`The schema has no field ${field.field}.`);
-          const change = registryValueWriter(field, written.type, replacesNull);
+          const write = registryValueWriter(field, written.type, options);
+          const change =
+            written.hasPresence === false ? reportingNull(write, () => options.onLostNull(field.field)) : write;
           return { from: field.field, to: written.property ?? written.name, change };
         }),
       );
     case "list":
-      return listMapper(registryValueWriter(schema.items ?? text, type.items, replacesNull));
+      return listMapper(registryValueWriter(schema.items ?? text, type.items, options));
     case "map": {
-      const change = registryValueWriter(schema.values ?? text, type.values, replacesNull);
+      const change = registryValueWriter(schema.values ?? text, type.values, options);
       if (type.encoding !== "entries")
         return (value) => Object.fromEntries(mapEntriesOf(value).map(([key, each]) => [key, change(each)]));
       const keyOf = encoding(type.keys, type.keys);
