@@ -2,6 +2,7 @@
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import { AppendCoalescer } from "./appending/append-coalescer.ts";
 import { DiskLatencyGuard } from "./files/disk-latency-guard.ts";
+import { DiskReserve } from "./files/disk-reserve.ts";
 import { FileCache } from "./files/file-cache.ts";
 import { parentOf } from "./files/file-names.ts";
 import type { LogConfig } from "./log-config.ts";
@@ -48,6 +49,7 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     indexCache: new IndexCache({ bytesMax: indexCacheBytesMax }),
     tailCache: new TailCache(pool, { bytesMax: options.tailCacheBytesMax ?? tailCacheBytesMaxDefault }),
     pace: new DiskLatencyGuard(world.clock),
+    reserve: new DiskReserve(),
     names: new CoalescedTask(() => world.files.syncDirectory(parentOf(directory))),
     inflationBudget: new DecompressionBudget(world.clock),
     writeTurns: new AppendCoalescer(world.clock),

@@ -6,6 +6,7 @@ import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import type { AppendCoalescer } from "./appending/append-coalescer.ts";
 import type { QueuedAppend } from "./appending/append-queue.ts";
 import type { DiskLatencyGuard } from "./files/disk-latency-guard.ts";
+import type { DiskReserve } from "./files/disk-reserve.ts";
 import type { FileCache } from "./files/file-cache.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
 import type { DecompressionBudget } from "./long-work/decompression-budget.ts";
@@ -19,6 +20,7 @@ export interface StorageContext {
   readonly indexCache: IndexCache;
   readonly tailCache: TailCache;
   readonly pace: DiskLatencyGuard;
+  readonly reserve: DiskReserve;
   /** Syncs the log directory, which makes the names of its partitions durable. */
   readonly names: CoalescedTask;
   readonly inflationBudget: DecompressionBudget;
@@ -36,8 +38,11 @@ export interface StorageContext {
   checkpointCleaner(): Promise<void>;
   /** Writes the checkpoint of log start offsets. Rejects with `FileSystemError` if it is not written. */
   checkpointLogStartOffsets(): Promise<void>;
-  /** A write of the partition failed on a full disk. The partition stays online, and its next write tries again. */
-  foundNoRoom(partition: string): void;
+  /**
+   * A write of the partition failed on a full disk. The partition stays online, and its next write tries again.
+   * `isOnlyForProducers`: the reserve has refused a producer, and the replica may still follow another leader.
+   */
+  foundNoRoom(partition: string, isOnlyForProducers?: boolean): void;
   /** An operation in this directory failed permanently (any error but a full disk). Called once per error. */
   directoryFailed(error: FileSystemError): void;
 }

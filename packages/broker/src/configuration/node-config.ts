@@ -91,6 +91,8 @@ export interface NodeConfig {
   readonly tablesFolder?: string | undefined;
   /** Whether the broker compares its defaults for topics with those of the others. */
   readonly comparesDefaults?: boolean;
+  /** `samsa.disk.reserve.bytes`: -1 for the automatic reserve, 0 for none. If undefined, disks are not measured. */
+  readonly diskReserveBytes?: number | undefined;
   /** `request.timeout.ms`: the timeout of controller requests, forwarded or in-process. */
   readonly requestTimeoutMs: number;
   /**

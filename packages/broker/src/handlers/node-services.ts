@@ -1,4 +1,5 @@
 /** The parts of the node that request handlers use, put together in `create-services.ts`. */
+import type { BrokerHealth } from "@samsa/client/connections";
 import type { ShareGroupRequests } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
@@ -59,6 +60,7 @@ export interface NodeServices {
   /** Undefined without remote storage. */
   readonly recoveries: Recoveries | undefined;
   readonly backupHolds: BackupHolds;
+  readonly health: () => BrokerHealth;
   readonly autoCreation: AutoCreation;
   readonly applicationTopics: StreamsInternalTopicCreator;
   /** The handlers of each kind of listener, by API key. */

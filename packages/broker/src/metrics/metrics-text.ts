@@ -65,7 +65,8 @@ export class MetricsText {
   #sample({ name, type, help }: Omit<MetricFamily<never>, "value">, labels: string, value: number): void {
     if (name !== this.#family) this.#text += `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
     this.#family = name;
-    this.#text += labels === "" ? `${name} ${value}\n` : `${name}{${labels}} ${value}\n`;
+    const written = value === Number.POSITIVE_INFINITY ? "+Inf" : value;
+    this.#text += labels === "" ? `${name} ${written}\n` : `${name}{${labels}} ${written}\n`;
   }
 }
 

@@ -8,6 +8,10 @@ import type { NodeServices } from "../handlers/node-services.ts";
 import type { RaftTrafficCounters } from "../quorum/raft-traffic-counters.ts";
 import type { NodeQuotas } from "../quotas/node-quotas.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
+import { writeClientMetrics } from "./families/write-client-metrics.ts";
+import { writeControllerMetrics, QuorumFamilies } from "./families/write-controller-metrics.ts";
+import { writeGroupMetrics } from "./families/write-group-metrics.ts";
+import { healthFamilies } from "./families/health-families.ts";
 import { NodeFamilies, type ProcessMetrics } from "./families/node-families.ts";
 import { writeClientMetrics } from "./families/write-client-metrics.ts";
 import { QuorumFamilies, writeControllerMetrics } from "./families/write-controller-metrics.ts";
@@ -62,6 +66,7 @@ export class NodeMetrics {
     const { roles } = services.config;
     yield* this.#node.write(text, process);
     yield* this.#quorum.write(text, clock.monotonicMs());
+    yield* healthFamilies(text, services);
     const image = services.partitions.visible;
     if (roles.includes("controller")) yield* writeControllerMetrics(text, { image, own, nowMs: clock.nowMs() });
     // All listeners share their counters.

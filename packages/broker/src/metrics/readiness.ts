@@ -15,3 +15,16 @@ export function notReadyReasons({ config, partitions, raft }: NodeServices): str
   else if (broker.inControlledShutdown) reasons.push("The broker is shutting down.");
   return reasons;
 }
+
+/**
+ * Why the node's replicas are not in sync; empty if they are. Replicas that a reassignment adds do not count, nor do
+ * partitions without a leader, from which nothing can be copied.
+ */
+export function notCaughtUpReasons({ config: { nodeId }, partitions }: NodeServices): string[] {
+  let behind = 0;
+  for (const topic of partitions.visible.topics.byName.values())
+    for (const { replicas, isr, leader, addingReplicas } of topic.partitions.values())
+      if (leader >= 0 && replicas.includes(nodeId) && !isr.includes(nodeId) && !addingReplicas.includes(nodeId))
+        behind++;
+  return behind === 0 ? [] : [`${behind} of this node's replicas are not in sync yet.`];
+}

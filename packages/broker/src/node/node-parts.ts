@@ -129,7 +129,8 @@ async function openParts(startup: NodeStartup, configuration: EffectiveConfigura
   }
   const tables = new TableTopicRegistry(config, partitions);
   opened.whenVisible((image) => tables.update(image));
-  const services = createNodeServices(startup, { ...joined, recoveries: remoteStorage?.recoveries });
+  const health = () => ({ disks: logs.disks, certificates: tls.expiries, remoteStorage: remoteStorage?.health ?? null });
+  const services = createNodeServices(startup, { ...joined, health, recoveries: remoteStorage?.recoveries });
   servicesByRole.broker.current = services;
   // A request to a controller's listener is for that controller, even if it is not the active one.
   const own = { controller: controller.requests, quorum: localQuorumAdministration(() => raft.requests) };
@@ -158,7 +159,7 @@ function followMetadata(startup: NodeStartup, parts: OpenedParts, store: LogStor
   cordoned.update(emptyImage);
   whenVisible((image) => cordoned.update(image));
   const fullDisks = new FullDisks({ world: startup.world, nodeId: startup.options.config.nodeId, ...parts });
-  parts.logs.foundNoRoom = (partition) => fullDisks.foundNoRoom(partition);
+  parts.logs.foundNoRoom = (partition, isOnlyForProducers) => fullDisks.foundNoRoom(partition, isOnlyForProducers);
   whenVisible(() => fullDisks.metadataChanged());
   startup.closeWith(async () => fullDisks.close());
   broker.current = brokerLifecycle(startup, parts, { store, cordoned });

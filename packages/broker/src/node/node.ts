@@ -29,7 +29,7 @@ import { NodeStartError } from "../configuration/node-start-error.ts";
 import { drainMsMax, pooledBytesMax } from "../limits.ts";
 import type { ProcessMetrics } from "../metrics/families/node-families.ts";
 import { NodeMetrics } from "../metrics/node-metrics.ts";
-import { notReadyReasons } from "../metrics/readiness.ts";
+import { notCaughtUpReasons, notReadyReasons } from "../metrics/readiness.ts";
 import type { RemoteLogSummary } from "../partitions/partition.ts";
 import type { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { type NodeParts, openNode } from "./node-parts.ts";
@@ -70,8 +70,11 @@ export interface Node {
   metrics(process: ProcessMetrics): AsyncIterable<string> | undefined;
   /** The metrics that clients push (KIP-714), in the same format. */
   clientMetrics(): AsyncIterable<string> | undefined;
-  /** Why clients cannot use the node now; empty if it is ready. */
-  reasonsAgainstReadiness(): readonly string[];
+  /**
+   * Why clients cannot use the node now; empty if it is ready. With `caughtUp` its replicas must be in sync, too, until
+   * a call has found that once: a follower that is slow later must not take its node out of service.
+   */
+  reasonsAgainstReadiness(options?: { readonly caughtUp?: boolean }): readonly string[];
   /** The segments of the topic's partitions on this node, by partition index; empty unless the node runs. */
   inspectSegments(topic: string): Promise<ReadonlyMap<number, readonly SegmentDescription[]>>;
   /** What remote storage has of the topic's partitions on this node, by partition index; empty unless the node runs. */
@@ -144,6 +147,7 @@ class RunningNode implements Node {
   #starting: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
   #fault: Error | undefined;
+  #hasCaughtUp = false;
   readonly #abort = Promise.withResolvers<never>();
 
   constructor(world: World, identity: NodeIdentity) {
@@ -203,10 +207,15 @@ class RunningNode implements Node {
     return this.#watched;
   }
 
-  reasonsAgainstReadiness(): readonly string[] {
+  reasonsAgainstReadiness({ caughtUp = false } = {}): readonly string[] {
     if (this.#stopping !== undefined) return ["The node is shutting down."];
     const services = this.#parts?.services;
-    return services === undefined ? ["The node is starting."] : notReadyReasons(services);
+    if (services === undefined) return ["The node is starting."];
+    const reasons = notReadyReasons(services);
+    if (!caughtUp || this.#hasCaughtUp || reasons.length > 0) return reasons;
+    const behind = notCaughtUpReasons(services);
+    this.#hasCaughtUp = behind.length === 0;
+    return behind;
   }
 
   async inspectSegments(topic: string): Promise<ReadonlyMap<number, readonly SegmentDescription[]>> {

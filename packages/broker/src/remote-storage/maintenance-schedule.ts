@@ -66,6 +66,7 @@ export class MaintenanceSchedule {
   #timer: Timer | undefined;
   /** Why the metadata topic could not be created, as it was logged last. */
   #creationProblem: string | undefined;
+  #lastTaskProblem = "";
   #isClosed = false;
 
   constructor(options: MaintenanceScheduleOptions) {
@@ -111,6 +112,11 @@ export class MaintenanceSchedule {
 
   get diskSecondsLeft(): number | undefined {
     return this.#disks.seconds;
+  }
+
+  /** Why segments are not copied now; null if nothing fails. */
+  get problem(): string | null {
+    return this.#tasks.areFailing ? this.#lastTaskProblem : null;
   }
 
   metrics(): ReadonlyMap<string, RemoteTopicMetrics> {
@@ -311,6 +317,7 @@ export class MaintenanceSchedule {
     const isRemoved = this.#isUnwanted(partition);
     if (!isRemoved) this.#countsOf(topic).copyErrors++;
     const problem = messageOf(error);
+    this.#lastTaskProblem = problem;
     const state = isRemoved ? `is not removed from ${store.location} yet` : `is not copied to ${store.location}`;
     logger.warn(`${topic}-${index} ${state}; retrying`, { problem, delayMs });
   }

@@ -4,6 +4,7 @@
  *
  * Invariant: nothing is read before all earlier records of the partition were replayed.
  */
+import type { BrokerHealth } from "@samsa/client/connections";
 import { messageOf, type ObjectStore, ObjectStoreError, sleep, type World } from "@samsa/env";
 import {
   emptyRead,
@@ -168,6 +169,12 @@ export class RemoteStorage implements RemoteRecords {
   /** The seconds until a disk is full at the present rate; undefined while none is filling. */
   get diskSecondsLeft(): number | undefined {
     return this.#maintenance.diskSecondsLeft;
+  }
+
+  get health(): BrokerHealth["remoteStorage"] {
+    const lagging = [...this.metrics()].filter(([, { lagSegments }]) => lagSegments > 0);
+    const lagBytes = lagging.reduce((sum, [, topic]) => sum + topic.lagBytes, 0);
+    return { problem: this.#maintenance.problem, lagBytes, laggingTopics: lagging.map(([topic]) => topic) };
   }
 
   /** By topic, for metrics. */

@@ -139,13 +139,16 @@ export class FollowerPartition {
     const error = await this.partition.follow(this.leaderEpoch, async (log) => {
       if (reachesBelow(batches, log)) await log.truncateFullyAndStartAt(recordBatch.baseOffset(batches, 0));
       const result = batches.length === 0 ? undefined : await appendTo(log, batches, frame);
-      if (result !== undefined && result.error !== errorCode.NONE) return result.error;
-      this.partition.followed({ bytes: batches.length, highWatermark: Number(highWatermark) });
+      const refusal = result?.error ?? errorCode.NONE;
+      // A replica with a full disk still follows the leader's log start offset, because that makes room.
+      const isDiskFull = refusal === errorCode.KAFKA_STORAGE_ERROR && log.failure === undefined;
+      if (refusal !== errorCode.NONE && !(isDiskFull && logStartOffset > log.logStartOffset)) return refusal;
+      this.partition.followed({ bytes: isDiskFull ? 0 : batches.length, highWatermark: Number(highWatermark) });
       this.recordsBehind = Math.max(0, Number(highWatermark) - log.logEndOffset);
       // A leader of Apache Kafka keeps no tombstones for a replica that falls behind later.
       if (this.recordsBehind === 0 && this.partition.isInSync(this.#options.nodeId)) this.#isNewCopy = false;
       if (logStartOffset > log.logStartOffset) await log.incrementLogStartOffset(Number(logStartOffset));
-      return errorCode.NONE;
+      return refusal;
     });
     return error ?? errorCode.NONE;
   }

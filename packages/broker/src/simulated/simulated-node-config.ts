@@ -57,6 +57,7 @@ export function simulatedNodeConfig(options: SimulatedNodeOptions): NodeConfig {
     logDirectories: directories,
     metadataLogDirectory: directories[0] ?? "",
     requestTimeoutMs: 30_000,
+    ...("samsa.disk.reserve.bytes" in settings && { diskReserveBytes: Number(settings["samsa.disk.reserve.bytes"]) }),
     properties: new Map([...properties].filter(([, value]) => value !== "")),
     brokerLifecycle: {
       heartbeatIntervalMs: Number(settings["broker.heartbeat.interval.ms"] ?? 2000),

@@ -6,6 +6,7 @@
  *
  * Invariant: certificates in effect were read completely, and the platform has accepted them.
  */
+import { X509Certificate } from "node:crypto";
 import { messageOf, type TlsListenerOptions, type TlsOptions, type World } from "@samsa/env";
 import { type BrokerConfig, ConfigurationError } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
@@ -82,6 +83,14 @@ export class NodeTls {
     } catch (error) {
       throw error instanceof ConfigurationError ? new NodeStartError(error.message) : error;
     }
+  }
+
+  /** When the certificate of each listener expires. */
+  get expiries(): { readonly listener: string; readonly expiresMs: number }[] {
+    return Array.from(this.#certificates.listeners, ([listener, { cert }]) => ({
+      listener,
+      expiresMs: new X509Certificate(String(cert)).validToDate.getTime(),
+    }));
   }
 
   /** Undefined if the listener does not use TLS. */

@@ -12,7 +12,7 @@ export function checkDisks(state: ClusterState): Finding[] {
   return state.brokers.flatMap(({ id, health }) => {
     const directories = state.logDirectories.get(id) ?? [];
     const failed = directories.filter(({ error }) => error !== undefined).map(({ path }) => path);
-    const disks = health?.disks ?? directories.flatMap(diskOfApacheKafka);
+    const disks = health?.disks.length ? health.disks : directories.flatMap(diskWithoutReport);
     const replicasIn = (path: string) => directories.find((each) => each.path === path)?.replicas ?? [];
     return [
       ...(failed.length === 0 ? [] : [offlineDirectories(state, id, failed)]),
@@ -32,7 +32,8 @@ export function brokersWithFailedDisks({ brokers, logDirectories }: ClusterState
     .map(({ id }) => id);
 }
 
-function diskOfApacheKafka({ path, totalBytes = -1, usableBytes = -1, replicas = [] }: LogDirectory): DiskHealth[] {
+/** Apache Kafka has no reserve, and does not tell the time left. */
+function diskWithoutReport({ path, totalBytes = -1, usableBytes = -1, replicas = [] }: LogDirectory): DiskHealth[] {
   if (totalBytes < 0) return [];
   const space = { totalBytes, usableBytes, logBytes: sizeOf(replicas), secondsLeft: null };
   return [{ path, ...space, reserveBytes: 0, state: isDiskLow(space) ? "low" : "ok" }];

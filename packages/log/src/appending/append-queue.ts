@@ -10,6 +10,7 @@
 import assert from "node:assert";
 import type { FileSystemError, SharedBuffer } from "@samsa/env";
 import { errorCode, type Int64 } from "@samsa/protocol";
+import { recordBatch } from "@samsa/protocol/records";
 import { asFileSystemError, errorWithStack, isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
 import { type AppendResult, refusedAppend } from "../partition-log-api.ts";
@@ -231,9 +232,11 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
       return;
     }
     const segment = this.#state.segments.active;
-    const { pace } = this.#state.context;
+    const { pace, reserve } = this.#state.context;
     try {
       this.#truncateLeftovers(segment);
+      const areMarkers = !reserve.hasRoomFor(bytes) && parts.every((part) => recordBatch.isControl(part, 0));
+      reserve.take(bytes, this.#state, areMarkers);
       if (!pace.isQuick(bytes)) {
         this.#writeAsync(group, { segment, config }, parts);
         return;

@@ -26,6 +26,11 @@ import { batchesAtOffsets } from "./batches-at-offsets.ts";
 import { LargeBatchValidation } from "./large-batch-validation.ts";
 import { mustDeferAppend, type UnfinishedAppend, WaitingAppends } from "./waiting-appends.ts";
 
+const diskFullResult: AppendResult = {
+  ...refusedAppend(errorCode.KAFKA_STORAGE_ERROR),
+  errorMessage: "The broker's disk is full",
+};
+
 export class PartitionAppends {
   readonly #state: PartitionState;
   readonly #queue: AppendQueue;
@@ -91,9 +96,12 @@ export class PartitionAppends {
   #refuses(request: AppendRequest, done: (result: AppendResult) => void): boolean {
     const isOver = request.leaderEpoch < this.#state.epochs.latestEpoch;
     const refused = isOver ? errorCode.NOT_LEADER_OR_FOLLOWER : this.#refusal();
-    if (refused === 0) return false;
+    const { context, topic, name } = this.#state;
+    const isFull = refused === 0 && request.origin === "client" && context.reserve.refusesProducersOf(topic);
+    if (refused === 0 && !isFull) return false;
+    if (isFull) context.foundNoRoom(name, true);
     this.noteRefused(request.records);
-    this.#queue.push(undefined, { result: refusedAppend(refused), done });
+    this.#queue.push(undefined, { result: isFull ? diskFullResult : refusedAppend(refused), done });
     return true;
   }
 

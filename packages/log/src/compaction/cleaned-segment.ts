@@ -90,6 +90,7 @@ export class CleanedSegment {
     if (sizeInBytes === 0) return;
     const position = this.#segment.sizeInBytes - sizeInBytes;
     await throttle.take(sizeInBytes);
+    this.#state.context.reserve.take(sizeInBytes, this.#state);
     const { log } = this.#segment;
     await new Promise<void>((resolve, reject) => {
       log.pin().write(parts, position, (error) => {

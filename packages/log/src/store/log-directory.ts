@@ -37,6 +37,7 @@ import { CoalescedTask } from "../long-work/coalesced-task.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
 import { PartitionLog } from "../partition-log.ts";
+import { DiskReserve } from "../files/disk-reserve.ts";
 import { PartitionState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
 import { consumeCleanShutdownFile, writeCleanShutdown } from "../recovery/clean-shutdown.ts";
@@ -57,6 +58,7 @@ export type SharedContext = Omit<
   | "foundNoRoom"
   | "names"
   | "pace"
+  | "reserve"
 >;
 
 export interface OpenDirectoryOptions {
@@ -68,7 +70,7 @@ export interface OpenDirectoryOptions {
   readonly configFor: (topic: string) => LogConfig;
   readonly failed: (directory: LogDirectory, error: FileSystemError) => void;
   /** A write of the partition `<topic>-<partition>` failed on a full disk. */
-  readonly foundNoRoom?: (partition: string) => void;
+  readonly foundNoRoom?: StorageContext["foundNoRoom"];
 }
 
 interface FoundDirectory {
@@ -146,6 +148,7 @@ export class LogDirectory {
     this.context = {
       ...shared,
       pace: new DiskLatencyGuard(shared.world.clock),
+      reserve: new DiskReserve(),
       names: new CoalescedTask(() => shared.world.files.syncDirectory(options.path)),
       checkpointRecoveryPoints: () => this.writeRecoveryPoints(),
       checkpointCleaner: () => this.#cleaned.run(),

@@ -28,7 +28,8 @@ import { resolveDuplicateLogs } from "../recovery/duplicate-logs.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
 import { PartitionRemoval, renameDeleted } from "../retention/partition-removal.ts";
 import { IndexCache } from "../segments/index-cache.ts";
-import { LogDirectory, type SharedContext } from "./log-directory.ts";
+import { DiskMonitor, type DiskState } from "./disk-monitor.ts";
+import { LogDirectory, type OpenDirectoryOptions, type SharedContext } from "./log-directory.ts";
 
 /** The most future partitions whose directory was chosen in advance; beyond it, the oldest is dropped. */
 const preferredMax = 10_000;
@@ -71,7 +72,13 @@ export interface LogStoreLimits {
   readonly producerIdExpirationMs: number;
   /** `producer.id.expiration.check.interval.ms` */
   readonly producerIdExpirationCheckIntervalMs: number;
+  /** `samsa.disk.reserve.bytes`: -1 for the automatic reserve, 0 for none. If undefined, disks are not measured. */
+  readonly diskReserveBytes?: number | undefined;
 }
+
+const diskCheckIntervalMs = 1000;
+/** On a full disk, a shorter retention and deleted records must not wait for `log.retention.check.interval.ms`. */
+const fullDiskRetentionIntervalMs = 5000;
 
 const defaultLogStoreLimits: LogStoreLimits = {
   tailCacheBytesMax: 32 * 1024 * 1024,
@@ -119,7 +126,7 @@ export interface LogStoreOptions {
   /** A directory went offline, so all its partitions have failed. */
   readonly directoryFailed?: (directory: LogDirectory, error: FileSystemError) => void;
   /** A write of the partition `<topic>-<partition>` failed on a full disk. */
-  readonly foundNoRoom?: (partition: string) => void;
+  readonly foundNoRoom?: OpenDirectoryOptions["foundNoRoom"];
   /** The scrub has found a corrupt batch, which is also logged. */
   readonly damageFound?: (damage: DamagedBatch) => void;
 }
@@ -153,6 +160,7 @@ export class LogStore {
   readonly #scrub: LogScrub;
   readonly #removal: PartitionRemoval;
   readonly #moves: ReplicaMoves;
+  readonly #disks = new Map<LogDirectory, DiskMonitor>();
   /** The directory ids chosen in advance for partitions that do not exist yet, by name. */
   readonly #preferred = new BoundedMap<string, string>(preferredMax);
   #closed = false;
@@ -182,6 +190,13 @@ export class LogStore {
     this.#every(limits.flushCheckIntervalMs, (directory) => this.#flushDue(directory));
     this.#every(limits.retentionCheckIntervalMs, (directory) => this.#enforceRetention(directory));
     this.#every(limits.producerIdExpirationCheckIntervalMs, (directory) => this.#expireProducers(directory));
+    const { diskReserveBytes } = limits;
+    if (diskReserveBytes === undefined) return;
+    for (const directory of directories) this.#disks.set(directory, new DiskMonitor(world, directory, diskReserveBytes));
+    this.#every(diskCheckIntervalMs, async (directory) => this.#disks.get(directory)?.measure());
+    this.#every(fullDiskRetentionIntervalMs, async (directory) => {
+      if (directory.context.reserve.isFull) await this.#enforceRetention(directory);
+    });
   }
 
   /**
@@ -225,7 +240,14 @@ export class LogStore {
         });
       throw error;
     }
-    return new LogStore(world, limits, directories, options.damageFound ?? (() => {}));
+    const store = new LogStore(world, limits, directories, options.damageFound ?? (() => {}));
+    for (const [{ state }, disk] of store.#disks) if (state === "online") await disk.measure();
+    return store;
+  }
+
+  /** The last measurement of each online directory. */
+  get disks(): DiskState[] {
+    return [...this.#disks].flatMap(([{ state }, { current }]) => (state === "online" ? (current ?? []) : []));
   }
 
   get directories(): readonly LogDirectory[] {
@@ -325,7 +347,9 @@ export class LogStore {
     if (requested !== undefined) return requested;
     const [anyway] = online;
     if (anyway === undefined || id !== undefined) throw new LogDirectoryError(`no log directory ${id ?? ""} is online`);
-    const [first = anyway, ...others] = online.filter((directory) => !directory.isCordoned);
+    const open = online.filter((directory) => !directory.isCordoned);
+    const withRoom = open.filter(({ context }) => !context.reserve.isFull);
+    const [first = anyway, ...others] = withRoom.length > 0 ? withRoom : open;
     // Partitions in creation count, too, because those of one topic are created concurrently.
     const countIn = ({ partitions, creations }: LogDirectory): number => partitions.size + creations;
     return others.reduce((fewest, next) => (countIn(next) < countIn(fewest) ? next : fewest), first);

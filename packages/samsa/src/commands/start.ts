@@ -211,6 +211,7 @@ async function startedNode(
   });
   // Opened before the node starts, because a start may take long and liveness probes must succeed meanwhile.
   await openWatch(node, servers, config, world.logger);
+  await servers.openHealthPort(node);
   let isStopping = false;
   stopOnSignals(async () => {
     isStopping = true;
@@ -220,6 +221,7 @@ async function startedNode(
   try {
     await node.start();
   } catch (error) {
+    await servers.stop();
     // If the node has not failed, a signal stopped it.
     if (isStopping && (await node.stopped) === undefined) return undefined;
     throw error;

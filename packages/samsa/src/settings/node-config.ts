@@ -22,7 +22,7 @@ import { isWildcardAddress } from "@samsa/servers/machine-name";
 import { readTokenKeys } from "../logins/token-keys.ts";
 import { openFilesMax } from "../process/open-files.ts";
 import { remoteStorageOf } from "./remote-storage.ts";
-import { replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./samsa-keys.ts";
+import { diskReserveBytesOf, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./samsa-keys.ts";
 
 /**
  * `config` must be validated (`checkedProperties`). `machineName`: advertised for listeners that are bound to all
@@ -57,6 +57,7 @@ export function nodeConfigOf(config: BrokerConfig, machineName = hostname(), tab
     ...(remoteStorage === undefined ? {} : { remoteStorage }),
     tablesFolder: tablesFolderOf(properties),
     comparesDefaults: true,
+    diskReserveBytes: diskReserveBytesOf(properties),
     requestTimeoutMs: config.number("request.timeout.ms"),
     properties,
     ...quorumSettings(config),

@@ -12,6 +12,7 @@ const scrubIntervalKey = "samsa.log.scrub.interval.ms";
 const scrubRateKey = "samsa.log.scrub.max.bytes.per.second";
 const sendfileBytesMinKey = "samsa.sendfile.min.bytes";
 export const replicationFactorMaxKey = "samsa.default.replication.factor.max";
+const diskReserveKey = "samsa.disk.reserve.bytes";
 const auditLevelKey = "samsa.audit.level";
 
 const numberKeys = [
@@ -27,6 +28,13 @@ const numberKeys = [
     defaultValue: defaultScrubConfig.bytesPerSecondMax,
     lowest: 1,
     description: "The read rate of the scrub, for all log directories together.",
+  },
+  {
+    key: diskReserveKey,
+    defaultValue: -1,
+    lowest: -1,
+    description:
+      "Producers are refused when the disk of a log directory has less free space. With -1 it is 5 % of the logs and the free space together, and at most 1 GiB. With 0 the disk fills completely.",
   },
   {
     key: sendfileBytesMinKey,
@@ -62,6 +70,11 @@ export function scrubConfigOf(settings: ReadonlyMap<string, string>): ScrubConfi
     intervalMs: intervalMs < 0 ? Number.POSITIVE_INFINITY : intervalMs,
     bytesPerSecondMax: numberOf(settings, scrubRateKey, keys.get(scrubRateKey)),
   };
+}
+
+/** Throws `StartError` if the value is not an integer in range. */
+export function diskReserveBytesOf(settings: ReadonlyMap<string, string>): number {
+  return numberOf(settings, diskReserveKey, keys.get(diskReserveKey));
 }
 
 /** Returns undefined if `sendfile` is disabled. Throws `StartError` if the value is not an integer in range. */

@@ -50,6 +50,14 @@ export function redirectToHttps(connection: Socket, head: Buffer): void {
   );
 }
 
+/** The console needs the node's listeners and its certificate. */
+export function refuseWhileStarting(connection: Socket, head: Buffer): void {
+  connection.on("error", () => connection.destroy());
+  if (isTlsHandshake(head)) return void connection.destroy();
+  const response = "HTTP/1.1 503 Service Unavailable\r\nconnection: close\r\nretry-after: 1\r\n\r\nThe node is starting.\n";
+  connection.end(response, () => connection.destroy());
+}
+
 /** Serves requests for metrics and health; the code for that is loaded with the first connection. */
 export function monitoringHandler(options: MonitoringOptions): (connection: Socket, head: Buffer) => void {
   let server: Promise<import("node:http").Server> | undefined;

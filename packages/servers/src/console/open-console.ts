@@ -12,6 +12,7 @@ import {
   peekServerOptions,
   readFirstBytes,
   redirectToHttps,
+  refuseWhileStarting,
 } from "./first-bytes.ts";
 
 /** Rejects with `StartError`, or with the system's error if the port cannot be opened. */
@@ -28,6 +29,7 @@ export async function openConsole(attached: AttachedServer<unknown>): Promise<No
   const server = createServer(peekServerOptions, (connection) =>
     readFirstBytes(connection, (head) => {
       if (isMonitoringRequest(head)) watch(connection, head);
+      else if (attached.node.listeners.length === 0) refuseWhileStarting(connection, head);
       else if (isHttps && !isTlsHandshake(head)) redirectToHttps(connection, head);
       else connections.take(connection, head);
     }),

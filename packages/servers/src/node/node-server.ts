@@ -79,18 +79,9 @@ export class NodeServer {
 
   /** Opens the part in the node's process. Rejects with `StartError` if that fails for a required server. */
   async attach(): Promise<void> {
-    const { definition, isRequired } = this.#planned;
+    const { isRequired } = this.#planned;
     try {
-      this.#attachment =
-        (await definition.attach?.({
-          ...this.#environment,
-          ...this.#planned,
-          access: () => this.#access(),
-          start: () => void this.#start().catch((error: unknown) => this.#logFailure(error)),
-          stop: () => void this.#stop(),
-          send: (message: object, connection?: Socket) =>
-            this.#process === undefined ? connection?.destroy() : this.#process.send(message, connection),
-        })) ?? {};
+      if (this.#attachment.port === undefined) await this.#openAttachment();
       if (isRequired && this.#attachment.port === undefined) await this.#requireFreePort();
     } catch (error) {
       this.#state = "failed";
@@ -104,6 +95,24 @@ export class NodeServer {
     if (port !== undefined) this.#listening(port);
     if (isOnDemand === true) this.#state = "idle";
     if (this.#isClosed) this.#attachment.close?.();
+  }
+
+  /** Opens the port before `attach`, which reports a failure. */
+  async attachIfPossible(): Promise<void> {
+    await this.#openAttachment().catch(() => {});
+  }
+
+  async #openAttachment(): Promise<void> {
+    this.#attachment =
+      (await this.#planned.definition.attach?.({
+        ...this.#environment,
+        ...this.#planned,
+        access: () => this.#access(),
+        start: () => void this.#start().catch((error: unknown) => this.#logFailure(error)),
+        stop: () => void this.#stop(),
+        send: (message: object, connection?: Socket) =>
+          this.#process === undefined ? connection?.destroy() : this.#process.send(message, connection),
+      })) ?? {};
   }
 
   /** Resolves when the server is ready, or if it is not needed yet. Rejects if a required server cannot start. */

@@ -8,6 +8,7 @@ import type { Node } from "@samsa/broker";
 import type { ServerDescription } from "@samsa/client/connections";
 import { sleep } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { consoleServer } from "../console/definition.ts";
 import { addressKeys } from "../definition/define-server.ts";
 import { serverTable } from "../server-table.ts";
 import { type TablesSettings, tablesServer } from "../tables-server/definition.ts";
@@ -39,8 +40,17 @@ export class NodeServers {
     this.#planned = planServers(options.config, options.requested, options.folder);
   }
 
-  /** Rejects with `StartError` if a required server cannot start; the caller must then call `stop`. */
-  async start(node: Node): Promise<void> {
+  /**
+   * Opens the console's port before the node starts, so that `/healthz` responds while the node waits for its quorum. If
+   * that fails, `start` tries again and reports it. The caller must call `stop` if the node does not start.
+   */
+  async openHealthPort(node: Node): Promise<void> {
+    this.#createServers(node);
+    await this.#servers.get(consoleServer.name)?.attachIfPossible();
+  }
+
+  #createServers(node: Node): void {
+    if (this.#servers.size > 0) return;
     const { world } = this.#options;
     const environment: ServerEnvironment = {
       ...this.#options,
@@ -49,10 +59,13 @@ export class NodeServers {
       siblingToken: world.random.bytes(siblingTokenBytes).toString("hex"),
       siblings: this.#servers,
     };
-    for (const planned of this.#planned) {
-      if (planned.warning !== undefined) world.logger.warn(planned.warning);
-      this.#servers.set(planned.definition.name, new NodeServer(planned, environment));
-    }
+    for (const planned of this.#planned) this.#servers.set(planned.definition.name, new NodeServer(planned, environment));
+  }
+
+  /** Rejects with `StartError` if a required server cannot start; the caller must then call `stop`. */
+  async start(node: Node): Promise<void> {
+    this.#createServers(node);
+    for (const { warning } of this.#planned) if (warning !== undefined) this.#options.world.logger.warn(warning);
     const servers = [...this.#servers.values()];
     for (const server of servers) await server.attach();
     if (this.#planned.some(({ definition, isRequired }) => isRequired && definition.actsAsNode))
@@ -121,8 +134,8 @@ export class NodeServers {
         return pieces && withServers(pieces);
       },
       clientMetrics: () => node.clientMetrics(),
-      reasonsAgainstReadiness: () => {
-        const reasons = node.reasonsAgainstReadiness();
+      reasonsAgainstReadiness: (options) => {
+        const reasons = node.reasonsAgainstReadiness(options);
         return reasons.length > 0 || this.#isReady ? reasons : ["The node's servers are starting."];
       },
     };

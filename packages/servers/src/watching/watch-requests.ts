@@ -67,7 +67,7 @@ export function createMonitoringServer({ node, access }: MonitoringOptions): Ser
   }
 
   return createServer((request, response) => {
-    const [path = ""] = (request.url ?? "").split("?");
+    const [path = "", query] = (request.url ?? "").split("?");
     response.setHeader("cache-control", "no-store");
     response.setHeader("x-content-type-options", "nosniff");
     if (foreignHost(request.headers, access.names) !== undefined)
@@ -78,7 +78,7 @@ export function createMonitoringServer({ node, access }: MonitoringOptions): Ser
     else if (path === "/metrics/clients") void sendMetrics(request, response, async () => node.clientMetrics());
     else if (path === "/healthz") send(request, response, { status: 200, reasons: [] });
     else if (path === "/readyz") {
-      const reasons = node.reasonsAgainstReadiness();
+      const reasons = node.reasonsAgainstReadiness({ caughtUp: new URLSearchParams(query).has("caught-up") });
       send(request, response, { status: reasons.length === 0 ? 200 : 503, reasons });
     } else
       send(request, response, { status: 404, reasons: [`Not found. Available paths: ${monitoringPaths.join(", ")}.`] });

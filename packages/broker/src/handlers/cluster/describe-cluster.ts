@@ -3,7 +3,7 @@
  * 2.
  *
  * 1: endpoint type (KIP-919); 2: fenced brokers on request (KIP-1073). In version 0, Samsa's commands also request the
- * sidecar servers of this broker, with a tagged field.
+ * sidecar servers of this broker and its health, with a tagged field.
  */
 import { serversRequest, serversResponse } from "@samsa/client/connections";
 import { errorCode } from "@samsa/protocol";
@@ -50,6 +50,8 @@ export const describeCluster = defineHandler({
           brokerId: services.config.nodeId,
           principal: `${connection.principal.type}:${connection.principal.name}`,
           servers: services.config.describeServers?.() ?? [],
+          ...(request.includeHealth === true &&
+            connection.allows("DESCRIBE", clusterResource) && { health: services.health() }),
         },
       }),
     });

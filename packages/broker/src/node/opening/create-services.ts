@@ -40,6 +40,7 @@ export interface ServiceDependencies {
   readonly replication: Replication;
   readonly brokerEpoch: () => number;
   readonly recoveries: Recoveries | undefined;
+  readonly health: NodeServices["health"];
 }
 
 export function createNodeServices(startup: NodeStartup, parts: ServiceDependencies): NodeServices {
@@ -69,6 +70,7 @@ export function createNodeServices(startup: NodeStartup, parts: ServiceDependenc
     replication,
     recoveries,
     backupHolds,
+    health: parts.health,
     groups,
     transactions: new TransactionCoordinator({
       ...coordinated,

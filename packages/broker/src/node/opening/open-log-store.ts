@@ -19,7 +19,7 @@ import type { NodeStartup } from "./node-startup.ts";
 export class LogStoreLoader {
   readonly loaded: Promise<LogStore>;
   /** Called when a write of a partition failed because its disk is full. */
-  foundNoRoom: (partition: string) => void = () => {};
+  foundNoRoom: (partition: string, isOnlyForProducers?: boolean) => void = () => {};
   readonly #opening: NodeStartup;
   readonly #locked = Promise.withResolvers<readonly LogDirectory[]>();
   readonly #metadata = Promise.withResolvers<MetadataImage>();
@@ -46,6 +46,11 @@ export class LogStoreLoader {
   get store(): LogStore {
     assert(this.#current !== undefined, "the logs are loaded");
     return this.#current;
+  }
+
+  /** Empty until the logs are loaded. */
+  get disks(): LogStore["disks"] {
+    return this.#current?.disks ?? [];
   }
 
   /** The metadata has arrived, for which directories with tiered topics wait. */
@@ -87,13 +92,13 @@ export class LogStoreLoader {
       hasRemoteStorage: config.remoteStorage !== undefined,
       configFor: (topic) => logConfigs.for(topic, emptyImage),
       pool,
-      limits: { ...config.logs, cleaner: logConfigs.cleaner(emptyImage) },
+      limits: { ...config.logs, diskReserveBytes: config.diskReserveBytes, cleaner: logConfigs.cleaner(emptyImage) },
       directoryFailed: ({ path }, error) => {
         world.logger.error(`Log directory ${path} failed and is offline`, { error });
         if (this.#current !== undefined) stopWithoutDirectories(startup, this.#current);
         lifecycle.current?.directoriesChanged();
       },
-      foundNoRoom: (partition) => this.foundNoRoom(partition),
+      foundNoRoom: (partition, isOnlyForProducers) => this.foundNoRoom(partition, isOnlyForProducers),
       damageFound: publishCorruptBatch,
     });
     this.#current = store;

@@ -15,7 +15,7 @@ import type { ReplicaDirectories, ReplicaDirectory } from "./replica-directories
 
 /** How often the free space is checked. */
 const checkIntervalMs = 1000;
-/** There is room again when another segment fits, or when this share of a small volume is free. */
+/** Without a reserve, there is room again when another segment fits, or when this share of a small volume is free. */
 const freeShare = 0.05;
 
 export interface FullDisksOptions {
@@ -40,15 +40,20 @@ export class FullDisks {
     this.#logger = options.world.logger.child("FullDisks");
   }
 
-  /** A write of the partition `<topic>-<index>` failed for lack of space. */
-  foundNoRoom(name: string): void {
+  /**
+   * A write of the partition `<topic>-<index>` failed for lack of space. If only producers are refused, the replica
+   * leaves the in-sync set only if enough others remain: replicas often fill together, and transaction markers still
+   * need `min.insync.replicas`.
+   */
+  foundNoRoom(name: string, isOnlyForProducers = false): void {
     const dash = name.lastIndexOf("-");
     const partition = this.#options.partitions.get(name.slice(0, dash), Number(name.slice(dash + 1)));
     if (partition === undefined || this.#isClosed) return;
     this.#full.add(partition);
     this.#checkLater();
     const image = this.#imageOf(partition);
-    if (image !== undefined && this.#mayBeReplaced(image)) this.#assign(partition, lostDirectory);
+    if (image === undefined || (isOnlyForProducers && image.isr.length <= partition.log.config.minInSyncReplicas)) return;
+    if (this.#mayBeReplaced(image)) this.#assign(partition, lostDirectory);
   }
 
   /** Called when another image is visible. */
@@ -99,7 +104,9 @@ export class FullDisks {
     for (const directory of store.directories) {
       const here = [...this.#full].filter(({ topic, index }) => store.directoryOf(topic, index) === directory);
       if (here.length === 0) continue;
-      const room = await this.#roomIn(directory.path);
+      const { reserveBytes, isFull } = directory.context.reserve;
+      if (isFull) continue;
+      const room = reserveBytes > 0 ? Number.POSITIVE_INFINITY : await this.#roomIn(directory.path);
       for (const partition of here) if (room >= partition.log.config.segmentBytes) this.#hasRoom(partition);
     }
     for (const partition of this.#full) if (partition.isRemoved) this.#full.delete(partition);
