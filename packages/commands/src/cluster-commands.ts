@@ -15,6 +15,10 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
     description: "show the brokers and their sidecar servers, with addresses and states",
     load: () => import("./servers/status.ts"),
   },
+  health: {
+    description: "show what is wrong with the cluster and what to do; check whether a node may stop",
+    load: () => import("./health/health.ts"),
+  },
   topics: {
     description: "list, describe, create, alter and delete topics",
     load: () => import("./topics/topics.ts"),

@@ -9,7 +9,7 @@ import { checkPartitions } from "./checks/partitions.ts";
 import { checkReassignments } from "./checks/reassignments.ts";
 import { checkSettings } from "./checks/settings.ts";
 import { checkServerWorkloads, checkTransactions } from "./checks/workloads.ts";
-import type { ClusterState, ServerWorkloads } from "./state/cluster-state.ts";
+import type { ClusterState, FailedRequest, ServerWorkloads } from "./state/cluster-state.ts";
 
 const checks: readonly ((state: ClusterState) => Finding[])[] = [
   checkNodes,
@@ -33,13 +33,21 @@ export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}
   return findings.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
 }
 
+/** `error`: why `readClusterState` has rejected. */
+export function unreachableClusterFinding(error: KafkaError): Finding {
+  return finding("cluster-unreachable", "critical", {
+    cause: `No broker can be used: ${error.message}`,
+    advice: "Check the addresses and the login, and start the nodes that are down. A starting broker waits for a majority of the controllers.",
+  });
+}
+
 function failedChecks({ quorum, failedRequests }: ClusterState, workloads: ServerWorkloads): Finding[] {
-  const ofQuorum =
+  const ofQuorum: FailedRequest[] =
     KafkaError.is(quorum) && !quorum.retriable ? [{ subject: "the quorum", reason: quorum.message }] : [];
-  return [...ofQuorum, ...failedRequests, ...(workloads.failedRequests ?? [])].map(({ subject, reason }) =>
-    finding("check-failed", "warning", {
+  return [...ofQuorum, ...failedRequests, ...(workloads.failedRequests ?? [])].map(({ subject, reason, isByDesign }) =>
+    finding("check-failed", isByDesign === true ? "notice" : "warning", {
       cause: `Could not check ${subject}: ${reason}`,
-      advice:
+      advice: isByDesign === true ? "Check again on the machine of that node." :
         "Check again when the other findings are resolved, as a user who may describe the cluster, its topics and their settings.",
     }),
   );

@@ -1,5 +1,5 @@
 /** Health checks of a cluster: findings with their cause and a command, and whether nodes may stop. */
-export { checkHealth } from "./check-health.ts";
+export { checkHealth, unreachableClusterFinding } from "./check-health.ts";
 export { type Finding, type FindingCode, findingCodes, needsAction, type Severity } from "./checks/finding.ts";
 export { checkNodeStop, type NodeStopCheck, type NodeStopObstacle } from "./checks/node-stop.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";

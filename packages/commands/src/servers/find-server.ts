@@ -76,8 +76,10 @@ interface Search {
   readonly kind: ServerKind;
   readonly options: LoginOptions;
   readonly terminal: Terminal;
-  /** The command's option for the address, for messages. */
-  readonly urlOption: string;
+  /** The command's option for the address, for messages; undefined if it has none. */
+  readonly urlOption?: string;
+  /** Only the server of this broker is used. */
+  readonly brokerId?: number;
   /** Whether to wait for a server that starts when it is needed. */
   readonly waitsForIdle?: boolean;
   /** If true, a first broker of Apache Kafka ends the search. */
@@ -149,7 +151,7 @@ export async function serverOfCluster(kafka: Kafka, search: Search): Promise<Fou
     if (!KafkaError.is(error) || !error.code.startsWith("DELEGATION_TOKEN_")) throw error;
     throw new ServerNotFoundError(
       "unusable",
-      `The ${kind.title} at ${server.url} requires a login, and this one has no password. Use a user with a password, or set delegation.token.secret.key on all nodes, which lets certificates and OAuth tokens log in. ${urlOption} names another ${kind.title}.`,
+      `The ${kind.title} at ${server.url} requires a login, and this one has no password. Use a user with a password, or set delegation.token.secret.key on all nodes, which lets certificates and OAuth tokens log in.${urlOption === undefined ? "" : ` ${urlOption} names another ${kind.title}.`}`,
     );
   });
   return {
@@ -176,15 +178,16 @@ export async function waitForServer(
   kafka: Kafka,
   search: ClusterSearch,
 ): Promise<ClusterServer & { readonly url: string }> {
-  const { kind, waitsForIdle = false, isOptional = false } = search;
+  const { kind, waitsForIdle = false, isOptional = false, brokerId } = search;
   const endMs = performance.now() + startWait.msMax;
-  let queriesAllBrokers = false;
+  let queriesAllBrokers = brokerId !== undefined;
   for (;;) {
-    const { brokers } = await describeBrokers(kafka, (first) =>
+    const { brokers: all } = await describeBrokers(kafka, (first) =>
       first === undefined
         ? isOptional
         : !queriesAllBrokers && first.servers.some(({ name, url }) => name === kind.name && url !== null),
     );
+    const brokers = all.filter(({ id }) => id === (brokerId ?? id));
     const servers = brokers.flatMap((broker) =>
       (broker.servers ?? []).filter(({ name }) => name === kind.name).map((server) => ({ broker, server })),
     );
@@ -204,7 +207,7 @@ export async function waitForServer(
 
 function noServer(brokers: readonly ClusterBroker[], { kind, urlOption }: ClusterSearch): ServerNotFoundError {
   const { name, title, flag } = kind;
-  const elsewhere = `${urlOption} names one that runs elsewhere.`;
+  const elsewhere = urlOption === undefined ? "" : `${urlOption} names one that runs elsewhere.`;
   const servers = brokers.flatMap(({ servers: own = [] }) => own.filter((server) => server.name === name));
   const local = servers.find(({ url }) => url !== null);
   if (local !== undefined)

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { fencedBrokersOf } from "../cluster-command/fenced-brokers.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
 import { logDirectoryLines } from "../kafka-output/topics.ts";
@@ -49,6 +50,8 @@ export function define(command: Command, terminal: Terminal): void {
             directories,
           ),
         );
+      const fenced = options.brokerList === undefined ? await fencedBrokersOf(admin) : [];
+      for (const { id } of fenced) terminal.writeMessage(`Broker ${id} is down, so its log directories are missing.`);
       if (action === undefined && requested === undefined)
         return showDirectories(terminal, directories, failed, options);
       const replicas = directories.flatMap(({ broker, path, replicas: all }) =>

@@ -11,6 +11,7 @@ export interface DescribeFilters {
   readonly underReplicatedPartitions?: true;
   readonly underMinIsrPartitions?: true;
   readonly atMinIsrPartitions?: true;
+  readonly exitCode?: true;
 }
 
 /** With one of these filters, `describe` is implied. */
@@ -58,6 +59,7 @@ export async function describeTopics(
     () => describedTopics(chosen),
   );
   if (chosen.length === 0 && isFiltered(options)) terminal.writeMessage("No matching partitions.");
+  if (chosen.length > 0 && options.exitCode === true) terminal.writeError("There are matching partitions.");
 }
 
 async function withConfigs(terminal: Terminal, admin: Admin, topics: readonly Topic[]): Promise<TopicWithConfigs[]> {

@@ -78,6 +78,7 @@ export function define(command: Command, terminal: Terminal): void {
       "--at-min-isr, --at-min-isr-partitions",
       "only partitions with exactly min.insync.replicas in-sync replicas",
     )
+    .option("--exit-code", "with --under-replicated and similar filters: exit with code 1 if a partition matches")
     .option("--partition-size-limit-per-response <number>", "ignored", parseWholeNumber);
   addTableOptions(command);
   addClusterOptions(command);

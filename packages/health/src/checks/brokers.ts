@@ -47,7 +47,9 @@ function remoteStorage({ id, health }: BrokerState): Finding[] {
 }
 
 function servers({ id, servers: all = [] }: BrokerState): Finding[] {
+  // The console is optional: a second node on a machine finds its default port in use.
   return all
+    .filter(({ name }) => name !== "console")
     .filter(({ state }) => state === "failed" || state === "restarting")
     .map(({ name, state }) =>
       finding("server-failed", state === "failed" ? "critical" : "warning", {

@@ -5,6 +5,7 @@ import { type Finding, finding } from "./finding.ts";
 import { shellArgument } from "./sentences.ts";
 
 const reasonLengthMax = 300;
+const tableLagRecordsMax = 10_000_000;
 
 export function checkTransactions({ hangingTransactions, nowMs }: ClusterState): Finding[] {
   return hangingTransactions.map(({ topic, partition, transactionStartOffset: offset, lastTimestamp }) =>
@@ -38,13 +39,19 @@ export function checkServerWorkloads({
   );
   const lagging = tables.flatMap(({ name, lag, problem, isRefused }) =>
     problem === null
-      ? []
+      ? largeLag(name, lag ?? 0)
       : finding("table-lagging", isRefused ? "critical" : "warning", {
           cause: `The table ${name} is not written${lag === null ? "" : ` and lags by ${lag} records`}, so its topic's retention waits: ${firstLine(problem)}`,
           advice: isRefused ? "Remove the cause." : "Remove the cause; the server retries by itself.",
         }),
   );
   return [...connectors, ...queries, ...lagging];
+}
+
+function largeLag(table: string, lag: number): Finding[] {
+  if (lag <= tableLagRecordsMax) return [];
+  const cause = `The table ${table} lags by ${lag} records, and its topic's retention waits for it.`;
+  return [finding("table-lagging", "notice", { cause, advice: "Check that the lag falls:", command: "samsa tables" })];
 }
 
 /** Java's workers send whole stack traces. */

@@ -36,6 +36,8 @@ export interface FailedRequest {
   /** Such as "the log directories of node 2". */
   readonly subject: string;
   readonly reason: string;
+  /** The server is not open to this client, so nothing is wrong with the cluster. */
+  readonly isByDesign?: boolean;
 }
 
 /** The part of the state that decides whether a node may stop. */

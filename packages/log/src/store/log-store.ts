@@ -29,7 +29,7 @@ import { loadPartition } from "../recovery/load-partition.ts";
 import { PartitionRemoval, renameDeleted } from "../retention/partition-removal.ts";
 import { IndexCache } from "../segments/index-cache.ts";
 import { DiskMonitor, type DiskState } from "./disk-monitor.ts";
-import { LogDirectory, type OpenDirectoryOptions, type SharedContext } from "./log-directory.ts";
+import { LogDirectory,  type SharedContext } from "./log-directory.ts";
 
 /** The most future partitions whose directory was chosen in advance; beyond it, the oldest is dropped. */
 const preferredMax = 10_000;
@@ -126,7 +126,7 @@ export interface LogStoreOptions {
   /** A directory went offline, so all its partitions have failed. */
   readonly directoryFailed?: (directory: LogDirectory, error: FileSystemError) => void;
   /** A write of the partition `<topic>-<partition>` failed on a full disk. */
-  readonly foundNoRoom?: OpenDirectoryOptions["foundNoRoom"];
+  readonly foundNoRoom?: (partition: string, isOnlyForProducers?: boolean) => void;
   /** The scrub has found a corrupt batch, which is also logged. */
   readonly damageFound?: (damage: DamagedBatch) => void;
 }

@@ -1,0 +1,57 @@
+/** `samsa health --without`: checks whether nodes may stop, or waits until they may. */
+import { type Kafka, KafkaError } from "@samsa/client";
+import { sleep } from "@samsa/env";
+import { checkNodeStop, type NodeStopCheck, readReplicationState } from "@samsa/health";
+import { StartError } from "../calling/start-error.ts";
+import type { ClusterOptions } from "../cluster-command/connection.ts";
+import { print } from "../terminal/output.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+
+export interface WithoutNodesOptions extends ClusterOptions {
+  /** In seconds; true waits without a limit. */
+  readonly wait?: number | true;
+}
+
+const pollMs = 1000;
+
+export async function checkWithoutNodes(
+  terminal: Terminal,
+  kafka: Kafka,
+  nodeIds: readonly number[],
+  options: WithoutNodesOptions & { readonly nodeTimeoutMs: number },
+): Promise<void> {
+  const { clock } = kafka.cluster.world;
+  const { wait = 0, nodeTimeoutMs } = options;
+  const endMs = wait === true ? Number.POSITIVE_INFINITY : clock.monotonicMs() + wait * 1000;
+  let check = await checkOnce(kafka, nodeIds, nodeTimeoutMs);
+  for (let shown = ""; !check.mayStop && clock.monotonicMs() < endMs; ) {
+    const reasons = check.obstacles.flatMap(({ isPermanent, reason }) => (isPermanent ? [] : reason)).join(" ");
+    if (reasons !== shown) terminal.writeMessage(`Waiting: ${reasons}`);
+    shown = reasons;
+    await sleep(clock, pollMs);
+    check = await checkOnce(kafka, nodeIds, nodeTimeoutMs);
+  }
+  const subject = `Node${nodeIds.length === 1 ? "" : "s"} ${nodeIds.join(", ")}`;
+  const lines = check.obstacles.map(({ isPermanent, reason }) => `${reason}${isPermanent ? " Waiting does not help." : ""}\n`);
+  const verdict = `${subject} may stop${lines.length === 0 ? "" : ", with these effects"}.\n`;
+  print(terminal, options, { nodes: nodeIds, ...check }, () => (check.mayStop ? verdict : "") + lines.join(""));
+  if (!check.mayStop) terminal.writeError(`${subject} must not stop now.`);
+}
+
+/** A cluster that does not respond is an obstacle, because its nodes may be restarting. */
+async function checkOnce(kafka: Kafka, nodeIds: readonly number[], nodeTimeoutMs: number): Promise<NodeStopCheck> {
+  try {
+    await kafka.connect();
+    const state = await readReplicationState(kafka, { nodeTimeoutMs });
+    const { brokers, quorum } = state;
+    if (KafkaError.is(quorum) && !quorum.retriable) throw quorum;
+    const known = KafkaError.is(quorum) ? undefined : [...brokers, ...quorum.voters, ...quorum.observers];
+    const unknown = nodeIds.find((id) => known?.every((node) => node.id !== id));
+    if (unknown !== undefined) throw new StartError(`The cluster has no node ${unknown}.`);
+    return checkNodeStop(state, nodeIds);
+  } catch (error) {
+    if (!KafkaError.is(error) || !(error.retriable || error.code === "CONNECTION_FAILED")) throw error;
+    const reason = `No broker responds: ${error.message}.`;
+    return { mayStop: false, obstacles: [{ kind: "unknown", isPermanent: false, reason, partitions: [] }] };
+  }
+}

@@ -1,0 +1,95 @@
+/** `samsa health`: prints the findings of a cluster, each with its cause and a command. */
+import { type Kafka, KafkaError } from "@samsa/client";
+import {
+  checkHealth,
+  type Finding,
+  findingCodes,
+  needsAction,
+  readClusterState,
+  unreachableClusterFinding,
+} from "@samsa/health";
+import { type Command, InvalidArgumentError } from "commander";
+import { commandPrefix, shellQuote } from "../calling/invocation.ts";
+import { nearestKey } from "../calling/nearest-key.ts";
+import { StartError } from "../calling/start-error.ts";
+import { addClusterOptions, addOutputOptions, openKafka, parseWholeNumber } from "../cluster-command/connection.ts";
+import { numbersOf } from "../cluster-command/partition-names.ts";
+import { print } from "../terminal/output.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { checkWithoutNodes, type WithoutNodesOptions } from "./health-without.ts";
+import { readServerWorkloads } from "./server-workloads.ts";
+
+interface HealthOptions extends WithoutNodesOptions {
+  readonly without?: readonly number[];
+  readonly ignore?: readonly string[];
+}
+
+/** The share of `--timeout` after which a node that does not respond counts as down. */
+const nodeTimeoutShare = 1 / 6;
+
+export function define(command: Command, terminal: Terminal): void {
+  command
+    .option("--without <ids>", "check only whether these nodes may stop now, such as 2 or 2,5", parseNodeIds)
+    .option("--wait [seconds]", "with --without: wait until they may, or at most this long", parseWholeNumber)
+    .option("--ignore <codes>", "leave out findings with these codes, such as single-replicas", parseFindingCodes);
+  addClusterOptions(command);
+  addOutputOptions(command);
+  command.action(async (options: HealthOptions) => {
+    const { without, wait, ignore, timeout = 0 } = options;
+    if (wait !== undefined && without === undefined) throw new StartError("--wait requires --without.");
+    if (ignore !== undefined && without !== undefined) throw new StartError("--ignore cannot be used with --without.");
+    const nodeTimeoutMs = timeout * nodeTimeoutShare;
+    await using kafka = await openKafka(options);
+    if (without !== undefined) return await checkWithoutNodes(terminal, kafka, without, { ...options, nodeTimeoutMs });
+    const { clusterId, findings: all } = await findingsOf(terminal, kafka, { ...options, nodeTimeoutMs });
+    const connection = connectionArguments(command, options);
+    const findings = all.filter(({ code }) => ignore?.includes(code) !== true).map((each) => runnable(each, connection));
+    const count = findings.filter(needsAction).length;
+    const summary = count === 0 ? "The cluster is healthy.\n" : "";
+    print(terminal, options, { ok: count === 0, clusterId, findings }, () => findings.map(textOf).join("") + summary);
+    if (count > 0) terminal.writeError(count === 1 ? "1 finding needs action." : `${count} findings need action.`);
+  });
+}
+
+async function findingsOf(terminal: Terminal, kafka: Kafka, options: HealthOptions & { nodeTimeoutMs: number }) {
+  try {
+    await kafka.connect();
+    const state = await readClusterState(kafka, options);
+    const workloads = await readServerWorkloads(kafka, state, { terminal, options });
+    return { clusterId: state.clusterId, findings: checkHealth(state, workloads) };
+  } catch (error) {
+    if (!KafkaError.is(error)) throw error;
+    return { clusterId: null, findings: [unreachableClusterFinding(error)] };
+  }
+}
+
+function connectionArguments(command: Command, { bootstrapServer, commandConfig }: HealthOptions): string {
+  const isDefault = command.getOptionValueSource("bootstrapServer") === "default";
+  const brokers = isDefault ? "" : ` --bootstrap-server ${shellQuote(bootstrapServer)}`;
+  return commandConfig === undefined ? brokers : `${brokers} --command-config ${shellQuote(commandConfig)}`;
+}
+
+/** The command can be copied as it is. `samsa security` works on files, and has no connection. */
+function runnable(finding: Finding, connection: string): Finding {
+  const words = finding.command?.slice("samsa ".length);
+  if (words === undefined) return finding;
+  return { ...finding, command: `${commandPrefix()} ${words}${words.startsWith("security ") ? "" : connection}` };
+}
+
+function textOf({ severity, code, cause, advice, command }: Finding): string {
+  return `${severity.toUpperCase()} ${code}\n  ${cause}\n  ${advice}\n${command === null ? "" : `    ${command}\n`}\n`;
+}
+
+function parseNodeIds(text: string, previous: readonly number[] = []): number[] {
+  const ids = numbersOf(text);
+  if (ids === undefined) throw new InvalidArgumentError("Expected node ids such as 2 or 2,5.");
+  return [...previous, ...ids];
+}
+
+function parseFindingCodes(text: string, previous: readonly string[] = []): string[] {
+  const codes = text.split(",").map((code) => code.trim());
+  const unknown = codes.find((code) => !findingCodes.some((known) => known === code));
+  if (unknown === undefined) return [...previous, ...codes];
+  const nearest = nearestKey(unknown, findingCodes);
+  throw new InvalidArgumentError(`Unknown code ${unknown}${nearest === undefined ? "." : `; did you mean ${nearest}?`}`);
+}

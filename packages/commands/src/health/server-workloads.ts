@@ -1,0 +1,81 @@
+/** Requests the state of connectors, queries and tables from the servers that the brokers report. */
+import { type Kafka, KafkaError } from "@samsa/client";
+import type { ClusterState, ServerWorkloads } from "@samsa/health";
+import { StartError } from "../calling/start-error.ts";
+import type { ClusterOptions } from "../cluster-command/connection.ts";
+import { ConnectService, type ListedConnector } from "../connect/connect-service.ts";
+import { failureReasonsOf, stateOf } from "../connect/connector-state.ts";
+import {
+  type FoundServer,
+  type ServerKind,
+  ServerNotFoundError,
+  serverKinds,
+  serverOfCluster,
+} from "../servers/find-server.ts";
+import { TablesService } from "../tables/tables-service.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+
+interface Caller {
+  readonly terminal: Terminal;
+  readonly options: ClusterOptions;
+}
+
+interface ListedQuery {
+  readonly id: string;
+  readonly state: string;
+  readonly reason?: string;
+}
+
+/** Each server knows only its own failed queries and commits, so all of them are requested. */
+export async function readServerWorkloads(kafka: Kafka, state: ClusterState, caller: Caller): Promise<ServerWorkloads> {
+  const failedRequests: NonNullable<ServerWorkloads["failedRequests"]>[number][] = [];
+  async function fromEach<Item>(kind: ServerKind, read: (server: FoundServer) => Promise<readonly Item[]>) {
+    const running = state.brokers.filter(({ servers = [] }) =>
+      servers.some(({ name, state, url }) => name === kind.name && state === "ready" && url !== null),
+    );
+    const results = running.map(async ({ id: brokerId }) => {
+      try {
+        await using server = await serverOfCluster(kafka, { ...caller, kind, brokerId });
+        return await read(server);
+      } catch (error) {
+        if (!(error instanceof StartError) && !KafkaError.is(error)) throw error;
+        const isByDesign = error instanceof ServerNotFoundError && error.reason === "unusable";
+        failedRequests.push({ subject: `the ${kind.title} of node ${brokerId}`, reason: error.message, isByDesign });
+        return [];
+      }
+    });
+    return (await Promise.all(results)).flat();
+  }
+  const [connectors, queries, tables] = await Promise.all([
+    fromEach(serverKinds.connect, failedConnectors),
+    fromEach(serverKinds.sql, (server) => failedQueries(server, caller.options)),
+    fromEach(serverKinds.tables, ({ url, access }) => new TablesService(url, access).list()),
+  ]);
+  const withProblemsLast = tables.toSorted((a, b) => Number(a.problem !== null) - Number(b.problem !== null));
+  return {
+    failedConnectors: lastOfEach(connectors, ({ name }) => name),
+    failedQueries: lastOfEach(queries, ({ id }) => id),
+    tables: lastOfEach(withProblemsLast, ({ name }) => name),
+    failedRequests,
+  };
+}
+
+function lastOfEach<Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[] {
+  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
+}
+
+async function failedConnectors({ url, access }: FoundServer) {
+  const service = new ConnectService(url, access);
+  const listed = await service.request<Record<string, ListedConnector>>("GET", "/connectors?expand=status");
+  return Object.values(listed)
+    .filter((connector) => stateOf(connector) === "FAILED")
+    .map((connector) => ({ name: connector.status.name, reason: failureReasonsOf(connector).join(" ") }));
+}
+
+async function failedQueries({ url, access }: FoundServer, { timeout = 0 }: ClusterOptions) {
+  const { SqlService } = await import("../sql-prompt/sql-service.ts");
+  const session = { properties: new Map(), variables: new Map(), commandSequenceNumber: -1 };
+  const [listed] = await new SqlService(url, access).execute("SHOW QUERIES;", session, AbortSignal.timeout(timeout));
+  const { queries = [] } = listed as { readonly queries?: readonly ListedQuery[] };
+  return queries.filter(({ state }) => state === "ERROR").map(({ id, reason = "" }) => ({ id, reason }));
+}
