@@ -9,6 +9,7 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { fencedBrokersOf } from "../cluster-command/fenced-brokers.ts";
 import { print } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -40,15 +41,18 @@ export function define(command: Command, terminal: Terminal): void {
       const { clusterId, brokers } = described;
       const title = `Cluster ID: ${clusterId}\n`;
       if (action === "cluster-id") return print(terminal, options, { clusterId }, () => title);
+      // `list-endpoints` and the list `brokers` in JSON have fenced brokers only on request, like Kafka's tool.
+      const fencedBrokers = action === undefined ? await fencedBrokersOf({ cluster }) : undefined;
+      const shown = new Map([...brokers, ...(fencedBrokers ?? [])].map((broker) => [broker.id, broker]));
       const endpoints = () =>
-        table(brokers, {
+        table([...shown.values()].toSorted((a, b) => a.id - b.id), {
           ID: ({ id }) => id,
           HOST: ({ host }) => host,
           PORT: ({ port }) => port,
           RACK: ({ rack }) => rack ?? "-",
           STATE: ({ isFenced }) => (isFenced ? "fenced" : "serves"),
         });
-      print(terminal, options, described, () => (action === undefined ? `${title}${endpoints()}` : endpoints()));
+      print(terminal, options, { ...described, fencedBrokers }, () => (action === undefined ? `${title}${endpoints()}` : endpoints()));
     });
   });
 }

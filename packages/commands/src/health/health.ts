@@ -13,7 +13,7 @@ import { commandPrefix, shellQuote } from "../calling/invocation.ts";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, openKafka, parseWholeNumber } from "../cluster-command/connection.ts";
-import { numbersOf } from "../cluster-command/partition-names.ts";
+import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { print } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { checkWithoutNodes, type WithoutNodesOptions } from "./health-without.ts";
@@ -81,7 +81,7 @@ function textOf({ severity, code, cause, advice, command }: Finding): string {
 }
 
 function parseNodeIds(text: string, previous: readonly number[] = []): number[] {
-  const ids = numbersOf(text);
+  const ids = parseNumberList(text);
   if (ids === undefined) throw new InvalidArgumentError("Expected node ids such as 2 or 2,5.");
   return [...previous, ...ids];
 }

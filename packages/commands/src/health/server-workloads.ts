@@ -4,7 +4,7 @@ import type { ClusterState, ServerWorkloads } from "@samsa/health";
 import { StartError } from "../calling/start-error.ts";
 import type { ClusterOptions } from "../cluster-command/connection.ts";
 import { ConnectService, type ListedConnector } from "../connect/connect-service.ts";
-import { failureReasonsOf, stateOf } from "../connect/connector-state.ts";
+import { failureReasonsOf, worstConnectorState } from "../connect/connector-state.ts";
 import {
   type FoundServer,
   type ServerKind,
@@ -68,7 +68,7 @@ async function failedConnectors({ url, access }: FoundServer) {
   const service = new ConnectService(url, access);
   const listed = await service.request<Record<string, ListedConnector>>("GET", "/connectors?expand=status");
   return Object.values(listed)
-    .filter((connector) => stateOf(connector) === "FAILED")
+    .filter((connector) => worstConnectorState(connector) === "FAILED")
     .map((connector) => ({ name: connector.status.name, reason: failureReasonsOf(connector).join(" ") }));
 }
 

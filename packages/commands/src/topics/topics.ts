@@ -88,6 +88,8 @@ export function define(command: Command, terminal: Terminal): void {
     const requested = [...(options.topic ?? []), ...names];
     if (options.deleteConfig !== undefined)
       throw new StartError("--delete-config is not supported; use samsa configs alter topic NAME --delete-config KEY");
+    if (options.exitCode === true && !isFiltered(options))
+      throw new StartError("--exit-code requires a filter, such as --under-replicated.");
     await withAdmin(options, async (admin) => {
       if (action === "create") await create(terminal, admin, requested, options);
       else if (action === "alter") await alter(terminal, admin, requested, options);
