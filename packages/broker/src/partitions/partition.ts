@@ -547,7 +547,9 @@ export class Partition {
       this.#leadership = undefined;
     }
     this.#advance(0);
-    this.#alter(this.#leadership?.expandInSyncSet(this.log.highWatermark));
+    if (this.#leadership === undefined || this.#inSyncCount === this.#replicaCount) return;
+    // The brokers of this image are not visible yet, and it may have removed a replica because its directory failed.
+    this.#context.defer(() => this.#alter(this.#leadership?.expandInSyncSet(this.log.highWatermark)));
   }
 
   #newLeadership(): PartitionLeadership {
