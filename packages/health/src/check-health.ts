@@ -37,7 +37,8 @@ export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}
 export function unreachableClusterFinding(error: KafkaError): Finding {
   return finding("cluster-unreachable", "critical", {
     cause: `No broker can be used: ${error.message}`,
-    advice: "Check the addresses and the login, and start the nodes that are down. A starting broker waits for a majority of the controllers.",
+    advice:
+      "Check the addresses and the login, and start the nodes that are down. A starting broker waits for a majority of the controllers.",
   });
 }
 
@@ -47,8 +48,10 @@ function failedChecks({ quorum, failedRequests }: ClusterState, workloads: Serve
   return [...ofQuorum, ...failedRequests, ...(workloads.failedRequests ?? [])].map(({ subject, reason, isByDesign }) =>
     finding("check-failed", isByDesign === true ? "notice" : "warning", {
       cause: `Could not check ${subject}: ${reason}`,
-      advice: isByDesign === true ? "Check again on the machine of that node." :
-        "Check again when the other findings are resolved, as a user who may describe the cluster, its topics and their settings.",
+      advice:
+        isByDesign === true
+          ? "Check again on the machine of that node."
+          : "Check again when the other findings are resolved, as a user who may describe the cluster, its topics and their settings.",
     }),
   );
 }

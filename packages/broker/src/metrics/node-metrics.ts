@@ -8,14 +8,11 @@ import type { NodeServices } from "../handlers/node-services.ts";
 import type { RaftTrafficCounters } from "../quorum/raft-traffic-counters.ts";
 import type { NodeQuotas } from "../quotas/node-quotas.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
-import { writeClientMetrics } from "./families/write-client-metrics.ts";
-import { writeControllerMetrics, QuorumFamilies } from "./families/write-controller-metrics.ts";
-import { writeGroupMetrics } from "./families/write-group-metrics.ts";
-import { healthFamilies } from "./families/health-families.ts";
 import { NodeFamilies, type ProcessMetrics } from "./families/node-families.ts";
 import { writeClientMetrics } from "./families/write-client-metrics.ts";
 import { QuorumFamilies, writeControllerMetrics } from "./families/write-controller-metrics.ts";
 import { writeGroupMetrics } from "./families/write-group-metrics.ts";
+import { writeHealthMetrics } from "./families/write-health-metrics.ts";
 import { writePartitionMetrics } from "./families/write-partition-metrics.ts";
 import { writeRemoteStorageMetrics } from "./families/write-remote-storage-metrics.ts";
 import { writeRequestMetrics } from "./families/write-request-metrics.ts";
@@ -66,7 +63,7 @@ export class NodeMetrics {
     const { roles } = services.config;
     yield* this.#node.write(text, process);
     yield* this.#quorum.write(text, clock.monotonicMs());
-    yield* healthFamilies(text, services);
+    yield* writeHealthMetrics(text, services);
     const image = services.partitions.visible;
     if (roles.includes("controller")) yield* writeControllerMetrics(text, { image, own, nowMs: clock.nowMs() });
     // All listeners share their counters.

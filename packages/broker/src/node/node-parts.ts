@@ -129,7 +129,11 @@ async function openParts(startup: NodeStartup, configuration: EffectiveConfigura
   }
   const tables = new TableTopicRegistry(config, partitions);
   opened.whenVisible((image) => tables.update(image));
-  const health = () => ({ disks: logs.disks, certificates: tls.expiries, remoteStorage: remoteStorage?.health ?? null });
+  const health = () => ({
+    disks: logs.disks,
+    certificates: tls.expiries,
+    remoteStorage: remoteStorage?.health ?? null,
+  });
   const services = createNodeServices(startup, { ...joined, health, recoveries: remoteStorage?.recoveries });
   servicesByRole.broker.current = services;
   // A request to a controller's listener is for that controller, even if it is not the active one.

@@ -154,9 +154,13 @@ export class SimulatedCluster {
 
   /** The topics that are tables, as a running node sees them. */
   tablesOf(id: number): Node["tables"] {
+    return this.nodeOf(id).tables;
+  }
+
+  nodeOf(id: number): Node {
     const life = this.#lives.get(id);
     assert(life !== undefined, `node ${id} is running`);
-    return life.node.tables;
+    return life.node;
   }
 
   /** Whether every replica of every partition is in sync, according to the nodes. */

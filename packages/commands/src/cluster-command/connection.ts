@@ -1,5 +1,6 @@
 /** The connection options of all commands, and a client that is closed when the command ends. */
 import { type Admin, Kafka, type KafkaOptions } from "@samsa/client";
+import type { World } from "@samsa/env";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -11,6 +12,8 @@ export interface ClusterOptions extends OutputOptions {
   readonly bootstrapController?: string;
   readonly commandConfig?: string;
   readonly timeout?: number;
+  /** No option sets it: tests run commands against a simulated cluster with it. */
+  readonly world?: World;
 }
 
 const defaultBrokers = "localhost:9092";
@@ -50,6 +53,7 @@ export async function openKafka(options: ClusterOptions, others: Partial<KafkaOp
     timeoutMs: timeout,
     connectTimeoutMs: Math.min(connectTimeoutMs, timeout),
     ...(commandConfig === undefined ? {} : await clientOptionsOf(resolveFromCallerDirectory(commandConfig))),
+    ...(options.world === undefined ? {} : { world: options.world }),
     ...others,
     brokers: bootstrapServer,
   });

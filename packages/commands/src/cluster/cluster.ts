@@ -45,14 +45,19 @@ export function define(command: Command, terminal: Terminal): void {
       const fencedBrokers = action === undefined ? await fencedBrokersOf({ cluster }) : undefined;
       const shown = new Map([...brokers, ...(fencedBrokers ?? [])].map((broker) => [broker.id, broker]));
       const endpoints = () =>
-        table([...shown.values()].toSorted((a, b) => a.id - b.id), {
-          ID: ({ id }) => id,
-          HOST: ({ host }) => host,
-          PORT: ({ port }) => port,
-          RACK: ({ rack }) => rack ?? "-",
-          STATE: ({ isFenced }) => (isFenced ? "fenced" : "serves"),
-        });
-      print(terminal, options, { ...described, fencedBrokers }, () => (action === undefined ? `${title}${endpoints()}` : endpoints()));
+        table(
+          [...shown.values()].toSorted((a, b) => a.id - b.id),
+          {
+            ID: ({ id }) => id,
+            HOST: ({ host }) => host,
+            PORT: ({ port }) => port,
+            RACK: ({ rack }) => rack ?? "-",
+            STATE: ({ isFenced }) => (isFenced ? "fenced" : "serves"),
+          },
+        );
+      print(terminal, options, { ...described, fencedBrokers }, () =>
+        action === undefined ? `${title}${endpoints()}` : endpoints(),
+      );
     });
   });
 }

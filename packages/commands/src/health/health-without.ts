@@ -32,7 +32,9 @@ export async function checkWithoutNodes(
     check = await checkOnce(kafka, nodeIds, nodeTimeoutMs);
   }
   const subject = `Node${nodeIds.length === 1 ? "" : "s"} ${nodeIds.join(", ")}`;
-  const lines = check.obstacles.map(({ isPermanent, reason }) => `${reason}${isPermanent ? " Waiting does not help." : ""}\n`);
+  const lines = check.obstacles.map(
+    ({ isPermanent, reason }) => `${reason}${isPermanent ? " Waiting does not help." : ""}\n`,
+  );
   const verdict = `${subject} may stop${lines.length === 0 ? "" : ", with these effects"}.\n`;
   print(terminal, options, { nodes: nodeIds, ...check }, () => (check.mayStop ? verdict : "") + lines.join(""));
   if (!check.mayStop) terminal.writeError(`${subject} must not stop now.`);

@@ -43,7 +43,9 @@ export function define(command: Command, terminal: Terminal): void {
     if (without !== undefined) return await checkWithoutNodes(terminal, kafka, without, { ...options, nodeTimeoutMs });
     const { clusterId, findings: all } = await findingsOf(terminal, kafka, { ...options, nodeTimeoutMs });
     const connection = connectionArguments(command, options);
-    const findings = all.filter(({ code }) => ignore?.includes(code) !== true).map((each) => runnable(each, connection));
+    const findings = all
+      .filter(({ code }) => ignore?.includes(code) !== true)
+      .map((each) => runnable(each, connection));
     const count = findings.filter(needsAction).length;
     const summary = count === 0 ? "The cluster is healthy.\n" : "";
     print(terminal, options, { ok: count === 0, clusterId, findings }, () => findings.map(textOf).join("") + summary);
@@ -91,5 +93,7 @@ function parseFindingCodes(text: string, previous: readonly string[] = []): stri
   const unknown = codes.find((code) => !findingCodes.some((known) => known === code));
   if (unknown === undefined) return [...previous, ...codes];
   const nearest = nearestKey(unknown, findingCodes);
-  throw new InvalidArgumentError(`Unknown code ${unknown}${nearest === undefined ? "." : `; did you mean ${nearest}?`}`);
+  throw new InvalidArgumentError(
+    `Unknown code ${unknown}${nearest === undefined ? "." : `; did you mean ${nearest}?`}`,
+  );
 }

@@ -1,5 +1,5 @@
 /** Runs commands inside a test, with the arguments of a shell, and captures their output. */
-import { messageOf } from "@samsa/env";
+import { messageOf, type World } from "@samsa/env";
 import { Command } from "commander";
 import { addClusterCommands, type ClusterCommand } from "../cluster-commands.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -7,6 +7,8 @@ import type { Terminal } from "../terminal/terminal.ts";
 export interface CallOptions {
   /** Without it, the arguments say which cluster is meant. */
   readonly brokers?: string;
+  /** For a simulated cluster. */
+  readonly world?: World;
   readonly input?: string | Buffer;
   readonly isOutputTty?: boolean;
   readonly isForKafkaScripts?: boolean;
@@ -23,7 +25,7 @@ export interface CommandResult {
 }
 
 export async function callCommand(
-  { brokers, input = "", isOutputTty = false, isForKafkaScripts = false, onLine, interrupted }: CallOptions,
+  { brokers, world, input = "", isOutputTty = false, isForKafkaScripts = false, onLine, interrupted }: CallOptions,
   args: readonly string[],
   commands?: Readonly<Record<string, ClusterCommand>>,
 ): Promise<CommandResult> {
@@ -52,6 +54,7 @@ export async function callCommand(
     },
   };
   const program = new Command("samsa").exitOverride().configureOutput({ writeErr: (text) => void messages.push(text) });
+  program.hook("preAction", (_, called) => void called.setOptionValue("world", world));
   await addClusterCommands(program, terminal, (name) => name === args[0], commands);
   try {
     await program.parseAsync(brokers === undefined ? args : [...args, "--bootstrap-server", brokers], { from: "user" });

@@ -11,8 +11,9 @@ export function checkBackup(state: ClusterState): Finding[] {
   return [...oldBackup(state), ...unfinishedRestore(state)];
 }
 
-function oldBackup({ lastBackupMs, nowMs }: ClusterState): Finding[] {
-  if (lastBackupMs === undefined || nowMs - lastBackupMs <= backupAgeMsMax) return [];
+function oldBackup({ clusterConfigs, nowMs }: ClusterState): Finding[] {
+  const lastBackupMs = Number(clusterConfigs.get("samsa.backup.last.timestamp"));
+  if (!(lastBackupMs > 0) || nowMs - lastBackupMs <= backupAgeMsMax) return [];
   return [
     finding("backup-old", "warning", {
       cause: `The last backup is ${readableDuration(nowMs - lastBackupMs)} old.`,

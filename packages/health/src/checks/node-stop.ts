@@ -13,7 +13,7 @@ const voterLagMsMax = 2000;
 export interface NodeStopObstacle {
   /** `unknown`: the quorum or the settings of a topic could not be read. */
   readonly kind: "quorum" | "no-leader" | "below-min-insync-replicas" | "unknown";
-  /** True if waiting cannot help, because there are too few voters or replicas even when all are in sync. */
+  /** True if there is no spare voter or replica, so that not even one node can ever stop without this effect. */
   readonly isPermanent: boolean;
   /** A whole sentence. */
   readonly reason: string;
@@ -46,7 +46,9 @@ function quorumObstacles(state: ReplicationState, nodeIds: readonly number[]): N
   if (remaining >= majority) return [];
   const cause = behind.length === 0 ? "" : ` Down or not caught up: ${listedNodes(behind.map(({ id }) => id))}.`;
   const reason = `The quorum needs ${majority} of its ${counted(quorum.voters.length, "voter")}, and ${remaining} would remain.${cause}`;
-  return [{ kind: "quorum", isPermanent: behind.length === 0, reason, partitions: [] }];
+  return [
+    { kind: "quorum", isPermanent: behind.length === 0 && quorum.voters.length <= majority, reason, partitions: [] },
+  ];
 }
 
 const consequences = {
@@ -63,7 +65,8 @@ function partitionObstacles(state: ReplicationState, nodeIds: readonly number[])
     const kind = remaining.length === inSync.length ? undefined : kindOf(partition, remaining.length);
     if (kind === undefined) return [];
     const missing = partition.replicas.filter((id) => !nodeIds.includes(id) && !remaining.includes(id));
-    return [{ partition, kind, missing, isPermanent: kind !== "unknown" && missing.length === 0 }];
+    const hasNoSpare = partition.replicas.length <= (partition.minInSyncReplicas ?? 1);
+    return [{ partition, kind, missing, isPermanent: hasNoSpare && missing.length === 0 }];
   });
   return Array.from(Map.groupBy(affected, ({ kind, isPermanent }) => `${kind} ${isPermanent}`).values(), (group) => {
     const { kind = "unknown", isPermanent = false } = group[0] ?? {};

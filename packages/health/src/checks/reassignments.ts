@@ -57,6 +57,8 @@ function hasThrottledReplicas({ topicConfigs }: ClusterState, topic: string): bo
 
 /** A throttle needs both a rate and replicas. It slows down every replica that has to catch up. */
 function forgottenThrottles(state: ClusterState): Finding[] {
+  // The balancer sets its throttles before its reassignments begin, and removes them itself.
+  if (state.clusterConfigs.has("samsa.balancer.batch")) return [];
   const topics = [...state.topicConfigs.keys()].filter((topic) => hasThrottledReplicas(state, topic));
   const nodes = [...state.brokerConfigs.keys()].filter((id) =>
     rates.some((key) => rateOf(state, id, key) !== undefined),

@@ -65,8 +65,8 @@ export interface ClusterState extends ReplicationState {
   /** Undefined if they are unknown. */
   readonly reassignments: readonly Reassignment[] | undefined;
   readonly hangingTransactions: readonly HangingTransactionState[];
-  /** Undefined if there was no backup, or if the brokers do not tell. */
-  readonly lastBackupMs: number | undefined;
+  /** The dynamic settings of all brokers. Apache Kafka hides the values of Samsa's, which are then empty. */
+  readonly clusterConfigs: ReadonlyMap<string, string>;
   readonly failedRequests: readonly FailedRequest[];
 }
 

@@ -34,17 +34,17 @@ export async function readClusterState(kafka: Kafka, options: ReadStateOptions =
   const reader = new StateReader(kafka, options);
   const { topicConfigs, ...replicas } = await reader.replicas();
   const up = replicas.brokers.filter(({ status }) => status === "up").map(({ id }) => id);
-  const [brokerConfigs, logDirectories, hangingTransactions, lastBackupMs] = await Promise.all([
+  const [brokerConfigs, logDirectories, hangingTransactions, clusterConfigs] = await Promise.all([
     reader.brokerConfigs(up),
     reader.logDirectories(up),
     reader.hangingTransactions(replicas.partitions.filter(({ leader }) => up.includes(leader))),
-    reader.lastBackupMs(),
+    reader.clusterConfigs(),
   ]);
   const quorum = await reader.quorum();
   const reassignments = KafkaError.is(quorum) ? undefined : await reader.reassignments();
   return {
     ...{ ...replicas, quorum, topicConfigs, brokerConfigs, logDirectories, reassignments, hangingTransactions },
-    lastBackupMs,
+    clusterConfigs,
     nowMs: kafka.cluster.world.clock.nowMs(),
     failedRequests: reader.failedRequests,
   };
@@ -125,10 +125,10 @@ class StateReader {
     return new Map(found.map(({ name, configs = [] }) => [Number(name), configs]));
   }
 
-  async lastBackupMs(): Promise<number | undefined> {
+  async clusterConfigs(): Promise<ClusterState["clusterConfigs"]> {
     const described = await this.#admin.configs.describe([{ type: "broker", name: "" }]);
     const [{ configs = [] } = {}] = this.#successful("the settings of brokers", described);
-    return Number(configs.find(({ name }) => name === "samsa.backup.last.timestamp")?.value) || undefined;
+    return new Map(configs.map(({ name, value }) => [name, value ?? ""]));
   }
 
   async logDirectories(ids: readonly number[]): Promise<ClusterState["logDirectories"]> {

@@ -41,18 +41,18 @@ export class DiskMonitor {
     this.#world = world;
     this.#directory = directory;
     this.#configuredBytes = reserveBytes;
-    directory.context.reserve.measureSoon = () => void this.measure();
+    directory.context.reserve.measureSoon = () => void this.measure({ isDuringWrite: true });
   }
 
-  /** Never rejects. */
-  measure(): Promise<void> {
-    this.#measuring ??= this.#measure().finally(() => {
+  /** Never rejects. `isDuringWrite`: the disk may not have counted that write yet, so the result only lowers the estimate. */
+  measure({ isDuringWrite = false } = {}): Promise<void> {
+    this.#measuring ??= this.#measure(isDuringWrite).finally(() => {
       this.#measuring = undefined;
     });
     return this.#measuring;
   }
 
-  async #measure(): Promise<void> {
+  async #measure(isDuringWrite: boolean): Promise<void> {
     const { path, context } = this.#directory;
     const { reserve } = context;
     const writtenBefore = reserve.writtenBytes;
@@ -63,7 +63,8 @@ export class DiskMonitor {
       return reserve.measured(Number.POSITIVE_INFINITY, 0);
     }
     const { totalBytes } = space;
-    const now = this.#sample(Math.max(0, space.usableBytes - (reserve.writtenBytes - writtenBefore)));
+    const measuredBytes = space.usableBytes - (reserve.writtenBytes - writtenBefore);
+    const now = this.#sample(Math.max(0, isDuringWrite ? Math.min(measuredBytes, reserve.usableBytes) : measuredBytes));
     const { usableBytes, logBytes } = now;
     const reserveBytes = this.#reserveBytes(totalBytes, now);
     reserve.measured(usableBytes, reserveBytes);
@@ -109,10 +110,13 @@ export class DiskMonitor {
     const free = `${readableSize(usableBytes)} of ${readableSize(totalBytes)} are free`;
     const wasFull = this.current?.state === "full";
     if (state === "full" && !wasFull)
-      logger.warn(`The disk of ${path} is full, so producers are refused: ${free}. "samsa health" says how to make room`);
+      logger.warn(
+        `The disk of ${path} is full, so producers are refused: ${free}. "samsa health" says how to make room`,
+      );
     if (state !== "full" && wasFull) logger.info(`The disk of ${path} has room for producers again: ${free}`);
     const warned = this.#warned;
-    const isDue = warned === undefined || usableBytes < warned.usableBytes / 2 || atMs - warned.atMs > warningIntervalMs;
+    const isDue =
+      warned === undefined || usableBytes < warned.usableBytes / 2 || atMs - warned.atMs > warningIntervalMs;
     if (state !== "low" || !isDue) return;
     this.#warned = { atMs, usableBytes };
     const forecast = seconds === null ? "is nearly full" : `is full in ${readableDuration(seconds * 1000)}`;

@@ -14,6 +14,7 @@ import {
   parsePartitionOffsets,
 } from "../files/checkpoint-file.ts";
 import { DiskLatencyGuard, startupDiskLatencyLimits } from "../files/disk-latency-guard.ts";
+import { DiskReserve } from "../files/disk-reserve.ts";
 import {
   cleanerCheckpointName,
   highWatermarkCheckpointName,
@@ -37,7 +38,6 @@ import { CoalescedTask } from "../long-work/coalesced-task.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
 import { PartitionLog } from "../partition-log.ts";
-import { DiskReserve } from "../files/disk-reserve.ts";
 import { PartitionState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
 import { consumeCleanShutdownFile, writeCleanShutdown } from "../recovery/clean-shutdown.ts";

@@ -29,7 +29,7 @@ import { loadPartition } from "../recovery/load-partition.ts";
 import { PartitionRemoval, renameDeleted } from "../retention/partition-removal.ts";
 import { IndexCache } from "../segments/index-cache.ts";
 import { DiskMonitor, type DiskState } from "./disk-monitor.ts";
-import { LogDirectory,  type SharedContext } from "./log-directory.ts";
+import { LogDirectory, type SharedContext } from "./log-directory.ts";
 
 /** The most future partitions whose directory was chosen in advance; beyond it, the oldest is dropped. */
 const preferredMax = 10_000;
@@ -192,7 +192,8 @@ export class LogStore {
     this.#every(limits.producerIdExpirationCheckIntervalMs, (directory) => this.#expireProducers(directory));
     const { diskReserveBytes } = limits;
     if (diskReserveBytes === undefined) return;
-    for (const directory of directories) this.#disks.set(directory, new DiskMonitor(world, directory, diskReserveBytes));
+    for (const directory of directories)
+      this.#disks.set(directory, new DiskMonitor(world, directory, diskReserveBytes));
     this.#every(diskCheckIntervalMs, async (directory) => this.#disks.get(directory)?.measure());
     this.#every(fullDiskRetentionIntervalMs, async (directory) => {
       if (directory.context.reserve.isFull) await this.#enforceRetention(directory);

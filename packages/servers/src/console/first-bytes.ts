@@ -54,7 +54,8 @@ export function redirectToHttps(connection: Socket, head: Buffer): void {
 export function refuseWhileStarting(connection: Socket, head: Buffer): void {
   connection.on("error", () => connection.destroy());
   if (isTlsHandshake(head)) return void connection.destroy();
-  const response = "HTTP/1.1 503 Service Unavailable\r\nconnection: close\r\nretry-after: 1\r\n\r\nThe node is starting.\n";
+  const response =
+    "HTTP/1.1 503 Service Unavailable\r\nconnection: close\r\nretry-after: 1\r\n\r\nThe node is starting.\n";
   connection.end(response, () => connection.destroy());
 }
 

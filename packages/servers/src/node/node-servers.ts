@@ -59,7 +59,8 @@ export class NodeServers {
       siblingToken: world.random.bytes(siblingTokenBytes).toString("hex"),
       siblings: this.#servers,
     };
-    for (const planned of this.#planned) this.#servers.set(planned.definition.name, new NodeServer(planned, environment));
+    for (const planned of this.#planned)
+      this.#servers.set(planned.definition.name, new NodeServer(planned, environment));
   }
 
   /** Rejects with `StartError` if a required server cannot start; the caller must then call `stop`. */

@@ -21,11 +21,15 @@ const ofCertificate: readonly MetricFamily<number>[] = [
 ];
 
 const ofVoter: readonly MetricFamily<{ readonly records: number; readonly seconds: number }>[] = [
-  gauge("samsa_quorum_voter_lag_records", "Records of the leader's metadata log that a voter lacks", (lag) => lag.records),
+  gauge(
+    "samsa_quorum_voter_lag_records",
+    "Records of the leader's metadata log that a voter lacks",
+    (lag) => lag.records,
+  ),
   gauge("samsa_quorum_voter_lag_seconds", "Seconds since a voter had the whole metadata log", (lag) => lag.seconds),
 ];
 
-export function* healthFamilies(text: MetricsText, { health, raft, world }: NodeServices): MetricsPageSteps {
+export function* writeHealthMetrics(text: MetricsText, { health, raft, world }: NodeServices): MetricsPageSteps {
   const { disks, certificates } = health();
   yield* text.write(
     ofDisk,
@@ -40,7 +44,8 @@ export function* healthFamilies(text: MetricsText, { health, raft, world }: Node
     labels: labelsOf({ voter: replicaId }),
     subject: {
       records: raft.logEndOffset - Math.max(0, logEndOffset),
-      seconds: lastCaughtUpTimestampMs < 0 ? Number.POSITIVE_INFINITY : Math.max(0, nowMs - lastCaughtUpTimestampMs) / 1000,
+      seconds:
+        lastCaughtUpTimestampMs < 0 ? Number.POSITIVE_INFINITY : Math.max(0, nowMs - lastCaughtUpTimestampMs) / 1000,
     },
   }));
   yield* text.write(ofVoter, voters);

@@ -52,7 +52,8 @@ export class FullDisks {
     this.#full.add(partition);
     this.#checkLater();
     const image = this.#imageOf(partition);
-    if (image === undefined || (isOnlyForProducers && image.isr.length <= partition.log.config.minInSyncReplicas)) return;
+    if (image === undefined || (isOnlyForProducers && image.isr.length <= partition.log.config.minInSyncReplicas))
+      return;
     if (this.#mayBeReplaced(image)) this.#assign(partition, lostDirectory);
   }
 

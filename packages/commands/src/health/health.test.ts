@@ -1,0 +1,286 @@
+/**
+ * Faults in a simulated cluster: `samsa health` names each cause and nothing else, and the cluster is healthy after the
+ * printed command or advice. The interop suite `health` has the faults that need real processes.
+ */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { SimulatedBucket } from "@samsa/env/simulated";
+import { SimulatedCommands, type SimulatedCommandsOptions } from "../testing/simulated-commands.ts";
+
+const combined = ["broker", "controller"] as const;
+const oneController = { 1: combined, 2: ["broker"], 3: ["broker"] } as const;
+const settings = { "samsa.disk.reserve.bytes": "-1" };
+const safe = { "min.insync.replicas": "2" };
+
+/** The cluster has the topic `orders` on nodes 1 to 3, and no finding before and after `inject`. */
+function fault(
+  title: string,
+  inject: (cluster: SimulatedCommands) => Promise<void>,
+  options: Partial<SimulatedCommandsOptions> = {},
+): void {
+  test(title, () =>
+    SimulatedCommands.run(
+      { nodes: oneController, ...options, settings: { ...settings, ...options.settings } },
+      async (cluster) => {
+        await create(cluster, "orders", [1, 2, 3], { ...safe, "segment.bytes": "1048576" });
+        await cluster.findings();
+        await inject(cluster);
+        await cluster.findings();
+      },
+    ),
+  );
+}
+
+async function create({ kafka }: SimulatedCommands, name: string, replicas: number[], configs = {}): Promise<void> {
+  const [created] = await kafka.admin().topics.create([{ name, assignments: [replicas], configs }]);
+  assert.equal(created?.error, undefined);
+}
+
+async function succeed(cluster: SimulatedCommands, line: string): Promise<string> {
+  const { code, output, stderr } = await cluster.samsa(...line.split(" "));
+  assert.equal(code, 0, stderr);
+  return output;
+}
+
+/** Each record has 250 kB. */
+async function produce({ kafka }: SimulatedCommands, topic: string, count: number): Promise<void> {
+  await using producer = kafka.producer({ deliveryTimeoutMs: 5000 });
+  for (let sent = 0; sent < count; sent++) await producer.send(topic, { value: Buffer.alloc(250_000) });
+}
+
+fault("a killed broker is one finding, and cluster, log-dirs and topics show it too", async (cluster) => {
+  cluster.kill(3);
+  await cluster.pause(10_000);
+  const [{ cause, nodes, severity }] = await cluster.findings("node-down");
+  assert.deepEqual([nodes, severity], [[3], "warning"]);
+  assert.match(cause, /^Node 3 \(node-3:\d+\) is down.* At min.insync.replicas.*: 1 partition of orders\.$/);
+  assert.match((await cluster.samsa("health")).output, /^WARNING node-down\n {2}Node 3 /);
+  assert.equal(await succeed(cluster, "health --ignore node-down"), "The cluster is healthy.\n");
+  assert.match(await succeed(cluster, "cluster"), /^ *3 +node-3 .* fenced$/m);
+  assert.match((await cluster.samsa("log-dirs")).stderr, /^Broker 3 is down/);
+  await succeed(cluster, "topics --under-replicated");
+  assert.equal((await cluster.samsa("topics", "--under-replicated", "--exit-code")).code, 1);
+  await cluster.start();
+});
+
+fault("a broker that only the client cannot reach is reported without a command that removes it", async (cluster) => {
+  cluster.simulation.network.partition("client", "node-3");
+  const [{ cause, command }] = await cluster.findings("node-down");
+  assert.match(cause, /^Node 3 .* does not respond/);
+  assert.equal(command, null);
+  cluster.simulation.network.healAll();
+});
+
+fault(
+  "without a quorum, health names the nodes that are down; without any node, the cluster is unreachable",
+  async (cluster) => {
+    for (const id of [2, 3]) cluster.kill(id);
+    const [{ nodes }] = await cluster.findings("no-quorum", "node-down", "node-down");
+    assert.deepEqual(nodes, [2, 3]);
+    cluster.kill(1);
+    await cluster.findings("cluster-unreachable");
+    await cluster.start();
+  },
+  { nodes: 3 },
+);
+
+fault(
+  "a controller without the broker role that is down is a lagging voter, and the other voters must not stop",
+  async (cluster) => {
+    cluster.kill(4);
+    assert.deepEqual((await cluster.findings("voter-lagging"))[0].nodes, [4]);
+    const { code, output } = await cluster.samsa("health", "--without", "2");
+    assert.equal(code, 1);
+    assert.equal(output, "The quorum needs 2 of its 3 voters, and 1 would remain. Down or not caught up: node 4.\n");
+    await succeed(cluster, "health --without 3");
+    await cluster.start();
+  },
+  { nodes: { 1: combined, 2: combined, 3: ["broker"], 4: ["controller"] } },
+);
+
+fault(
+  "a follower that cannot reach its leader is out of sync, and --without --wait returns when it is back",
+  async (cluster) => {
+    await create(cluster, "paid", [2, 3, 1], safe);
+    cluster.simulation.network.partition("node-2", "node-3");
+    await produce(cluster, "orders", 1);
+    const [{ nodes, topics }] = await cluster.findings("replicas-out-of-sync");
+    assert.deepEqual([nodes, topics], [[3], ["paid"]]);
+    assert.equal((await cluster.samsa("health", "--without", "2", "--wait", "3")).code, 1);
+    const waiting = cluster.samsa("health", "--without", "2", "--wait");
+    await cluster.pause(3000);
+    cluster.simulation.network.healAll();
+    assert.deepEqual(await waiting, {
+      code: 0,
+      output: "Node 2 may stop.\n",
+      stderr: "Waiting: 1 partition of paid would fall below min.insync.replicas. Not in sync: node 3.",
+    });
+    assert.equal((await cluster.samsa("health", "--without", "7")).stderr, "The cluster has no node 7.");
+  },
+);
+
+fault(
+  "a partition whose last leader returns with an empty disk gets a leader by the printed election",
+  async (cluster) => {
+    await create(cluster, "paid", [2, 3]);
+    await cluster.stop(3);
+    await produce(cluster, "paid", 1);
+    cluster.kill(2);
+    cluster.loseDisk(2);
+    await cluster.pause(10_000);
+    await cluster.start();
+    await cluster.follow((await cluster.findings("partitions-offline"))[0]);
+  },
+);
+
+fault(
+  "single replicas are copied by the printed command, and --without names them without waiting",
+  async (cluster) => {
+    await create(cluster, "paid", [2], safe);
+    assert.match(await succeed(cluster, "health --without 2 --wait"), /1 partition of paid would have no leader/);
+    await cluster.follow((await cluster.findings("single-replicas"))[0], "--yes");
+  },
+);
+
+fault(
+  "a min.insync.replicas that requires all replicas, or only one, is corrected by the printed commands",
+  async (cluster) => {
+    await create(cluster, "two", [1, 2], safe);
+    await cluster.follow((await cluster.findings("no-spare-replica"))[0], "--yes");
+    await create(cluster, "three", [1, 2, 3], { "min.insync.replicas": "3" });
+    await cluster.follow((await cluster.findings("no-spare-replica"))[0]);
+    await create(cluster, "lax", [1, 2, 3]);
+    await cluster.follow((await cluster.findings("min-insync-replicas-1"))[0]);
+  },
+);
+
+fault(
+  "a failed log directory is one finding until the node restarts with a working disk",
+  async (cluster) => {
+    await create(cluster, "paid", [1, 2, 3], safe);
+    await cluster.pause(1000);
+    const failure = cluster.filesOf(3).fail({ operations: ["write"], code: "EIO", under: "/second" });
+    await produce(cluster, "paid", 1);
+    const [{ cause }] = await cluster.findings("log-directory-offline");
+    assert.match(cause, /^The log directory \/second of node 3 has failed\. At min.*paid/);
+    await cluster.stop(3);
+    failure.remove();
+    await cluster.start();
+  },
+  { configure: (config) => ({ ...config, logDirectories: ["/data", "/second"] }) },
+);
+
+fault(
+  "a disk that fills is reported with the time left, and the printed retention makes room",
+  async (cluster) => {
+    cluster.filesOf(3).capacityBytes = 8_000_000;
+    await produce(cluster, "orders", 27);
+    const [finding] = await cluster.findings("disk-low");
+    assert.match(finding.cause, /^The disk of \/data on node 3 is full in \d/);
+    await cluster.follow(finding);
+  },
+  { settings: { "log.retention.check.interval.ms": "5000" } },
+);
+
+fault(
+  "disks that fill together refuse producers and keep the quorum, and producers resume after the printed retention",
+  async (cluster) => {
+    for (const id of cluster.ids) cluster.filesOf(id).capacityBytes = 8_000_000;
+    await assert.rejects(produce(cluster, "orders", 40), /disk is full/);
+    const [finding] = await cluster.findings("disk-full", "disk-full", "disk-full");
+    await cluster.follow(finding);
+    await cluster.findings();
+    await produce(cluster, "orders", 1);
+  },
+  { nodes: 3, settings: { "samsa.disk.reserve.bytes": "1000000" } },
+);
+
+fault("for a retention that differs between brokers, the printed command sets the longest", async (cluster) => {
+  await succeed(cluster, "configs alter broker 2 log.retention.ms=3600000");
+  const [shorter] = await cluster.findings("settings-differ");
+  assert.match(shorter.cause, /^log.retention.ms is 604800000 on nodes 1, 3, and 3600000 on node 2\./);
+  await cluster.follow(shorter);
+  await cluster.findings();
+  await succeed(cluster, "configs alter broker 2 log.retention.ms=-1");
+  const [longer] = await cluster.findings("settings-differ");
+  assert.match(longer.command ?? "", /--broker-defaults log.retention.ms=-1 /);
+  await cluster.follow(longer);
+});
+
+fault(
+  "a reassignment to a node that is down is cancelled by the printed command",
+  async (cluster) => {
+    await cluster.stop(4);
+    await cluster.kafka.admin().partitions.reassign([{ topic: "orders", partition: 0, replicas: [1, 2, 4] }]);
+    const [, stalled] = await cluster.findings("node-down", "reassignment-stalled");
+    await cluster.follow(stalled ?? assert.fail());
+    await cluster.findings("node-down");
+    await cluster.start();
+  },
+  { nodes: { ...oneController, 4: ["broker"] } },
+);
+
+fault(
+  "a throttle is reported if it outlives its reassignment or stalls it, and the printed commands remove it",
+  async (cluster) => {
+    const throttle = async () => {
+      await succeed(cluster, "configs alter broker 4 follower.replication.throttled.rate=1");
+      await succeed(cluster, "configs alter topic orders follower.replication.throttled.replicas=0:4");
+    };
+    await throttle();
+    await cluster.follow((await cluster.findings("throttle-forgotten"))[0]);
+    await cluster.findings();
+    await produce(cluster, "orders", 10);
+    await throttle();
+    await cluster.kafka.admin().partitions.reassign([{ topic: "orders", partition: 0, replicas: [1, 2, 4] }]);
+    const [stalled] = await cluster.findings("reassignment-stalled");
+    assert.match(stalled.cause, /because it takes [\d.]+ d with follower.replication.throttled.rate=1\.$/);
+    await cluster.follow(stalled);
+  },
+  { nodes: { ...oneController, 4: ["broker"] } },
+);
+
+fault(
+  "a transaction that its coordinator has forgotten is aborted by the printed command, and an open one is no finding",
+  async (cluster) => {
+    const { kafka, simulation } = cluster;
+    const timestamp = simulation.world("client").clock.nowMs() - 3_600_000;
+    const sent = Promise.withResolvers<unknown>();
+    void kafka.producer({ transactionalId: "billing" }).transaction(async (transaction) => {
+      sent.resolve(await transaction.send("orders", { value: "a", timestamp }));
+      await new Promise(() => {});
+    });
+    await sent.promise;
+    assert.equal(
+      await succeed(cluster, "health --ignore single-replicas,no-spare-replica,min-insync-replicas-1"),
+      "The cluster is healthy.\n",
+    );
+    await kafka.admin().topics.delete(["__transaction_state"]);
+    await cluster.follow((await cluster.findings("transaction-hanging"))[0]);
+  },
+);
+
+const bucket = new SimulatedBucket();
+
+fault(
+  "remote storage that refuses copies is reported with the reason, until it works again",
+  async (cluster) => {
+    await succeed(cluster, "configs alter --broker-defaults min.insync.replicas=2");
+    await succeed(cluster, "configs alter topic orders remote.storage.enable=true");
+    bucket.faultOf = () => "refused";
+    await produce(cluster, "orders", 6);
+    const [{ cause }] = await cluster.findings("remote-storage-lagging");
+    assert.match(cause, /^Node 1 cannot copy .* of orders to remote storage.*refused/);
+    bucket.faultOf = () => undefined;
+  },
+  {
+    settings: { "remote.log.storage.system.enable": "true", "remote.log.manager.task.interval.ms": "2000" },
+    remoteStorage: { open: ({ clock }) => bucket.from(clock), prefix: "", topic: { partitions: 1 } },
+  },
+);
+
+test("unknown codes and options that need --without are refused", () =>
+  SimulatedCommands.run({ nodes: 1 }, async (cluster) => {
+    assert.match((await cluster.samsa("health", "--ignore", "node-dwon")).stderr, /did you mean node-down\?/);
+    assert.equal((await cluster.samsa("health", "--wait")).stderr, "--wait requires --without.");
+  }));

@@ -1,0 +1,81 @@
+/** The rule for stopping nodes, and the checks of the quorum that need a dynamic one, on states written by hand. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { KafkaError } from "@samsa/client";
+import { checkHealth } from "../check-health.ts";
+import type { ClusterState, PartitionState, Quorum } from "../state/cluster-state.ts";
+import { checkNodeStop } from "./node-stop.ts";
+
+const nowMs = 1_000_000;
+
+function replica(id: number, lagMs = 0, directoryId = `directory-${id}`) {
+  return { id, directoryId, logEndOffset: 9, lastFetchTimestamp: nowMs - lagMs, lastCaughtUpTimestamp: nowMs - lagMs };
+}
+
+function quorumOf(voters: Quorum["voters"], observers: Quorum["observers"] = []): Quorum {
+  return { leaderId: 1, leaderEpoch: 1, highWatermark: 9, voters, observers, nodes: [] };
+}
+
+function stateWith(changes: Partial<ClusterState>, unreachable = 0): ClusterState {
+  return {
+    ...{ clusterId: null, nowMs, partitions: [], reassignments: [], hangingTransactions: [], failedRequests: [] },
+    ...{ topicConfigs: new Map(), brokerConfigs: new Map(), clusterConfigs: new Map(), logDirectories: new Map() },
+    brokers: [1, 2, 3, 4].map((id) => ({ id, address: undefined, status: id === unreachable ? "unreachable" : "up" })),
+    quorum: quorumOf([replica(1), replica(2), replica(3)]),
+    ...changes,
+  };
+}
+
+function withPartition(replicas: number[], inSyncReplicas: number[], minInSyncReplicas?: number, unreachable = 0) {
+  const partition: PartitionState = {
+    ...{ topic: "t", partition: 0, leader: inSyncReplicas[0] ?? -1, offlineReplicas: [] },
+    ...{ replicas, inSyncReplicas, minInSyncReplicas },
+  };
+  return stateWith({ partitions: [partition] }, unreachable);
+}
+
+function verdict(state: ClusterState, ...nodeIds: number[]): string {
+  const { mayStop, obstacles } = checkNodeStop(state, nodeIds);
+  return [mayStop ? "may stop" : "wait", ...obstacles.map(({ kind }) => kind)].join(" ");
+}
+
+test("a node must wait while a partition would fall below its minimum and another replica can still catch up", () => {
+  assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3], 2), 4), "may stop");
+  assert.equal(verdict(withPartition([4, 2, 3], [4, 2], 2), 4), "wait below-min-insync-replicas");
+  assert.equal(verdict(withPartition([4, 2, 3], [2, 3], 2), 4), "may stop");
+  assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3], 2, 3), 4), "wait below-min-insync-replicas");
+  assert.equal(verdict(withPartition([4, 2], [4], 2), 4), "wait no-leader");
+  assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3]), 4), "wait unknown");
+});
+
+test("a partition with too few replicas is named, and not waited for", () => {
+  assert.equal(verdict(withPartition([4], [4], 1), 4), "may stop no-leader");
+  assert.equal(verdict(withPartition([4, 2], [4, 2], 2), 4), "may stop below-min-insync-replicas");
+});
+
+test("a voter must wait until a majority of the others runs and has caught up", () => {
+  const lagging = stateWith({ quorum: quorumOf([replica(1), replica(2), replica(3, 5000)]) });
+  assert.deepEqual(
+    [1, 2, 3, 4].map((id) => verdict(lagging, id)),
+    ["wait quorum", "wait quorum", "may stop", "may stop"],
+  );
+  assert.equal(verdict(stateWith({}, 3), 2), "wait quorum");
+  assert.equal(
+    verdict(stateWith({ quorum: new KafkaError("TIMED_OUT", "no response", { retriable: true }) }), 4),
+    "wait quorum",
+  );
+  assert.equal(verdict(stateWith({ quorum: quorumOf([replica(1)]) }), 1), "may stop quorum");
+});
+
+test("several nodes must not stop together if that breaks what each of them alone would keep", () => {
+  assert.equal(verdict(stateWith({}), 1, 2), "wait quorum");
+  assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3], 2), 4, 2), "wait below-min-insync-replicas");
+});
+
+test("a voter whose id fetches from another directory is reported as replaced", () => {
+  const quorum = quorumOf([replica(1), replica(2), replica(3, 60_000, "old")], [replica(3, 0, "new")]);
+  assert.deepEqual(
+    checkHealth(stateWith({ quorum })).map(({ code, command }) => [code, command]),
+    [["voter-replaced", "samsa quorum remove-controller 3 --controller-directory-id=old"]],
+  );
+});
