@@ -30,6 +30,7 @@ runSteps("npm test", [
     "tests/interop/src/clients/npm-clients.test.ts",
     "tests/interop/src/our-client/client-examples.test.ts",
     "tests/interop/src/our-client/streams-examples.test.ts",
+    "tests/interop/src/our-client/traces.test.ts",
     "tests/interop/src/format-version-1.test.ts",
     "tests/interop/src/served-apis.test.ts",
     "tests/interop/src/requests/zero-copy.test.ts",

@@ -15,6 +15,7 @@ export type {
   ClientRequestEvent,
   ClientRetryEvent,
 } from "./diagnostics/channels.ts";
+export type { ProcessTraceEvent, SendTraceEvent } from "./diagnostics/tracing.ts";
 export { type ClientStatistics, Kafka } from "./kafka.ts";
 export { KafkaError, type KafkaErrorCode } from "./kafka-error.ts";
 export type { KafkaOptions } from "./kafka-options.ts";

@@ -46,6 +46,7 @@ export { copyHeaderBytes, type RawRecord } from "./consumer/reading/batches/raw-
 export { fetchOnce, type ReadResult } from "./consumer/reading/fetch-once.ts";
 export type { PartitionReader, PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
 export type { PartitionState } from "./consumer/reading/partition-state.ts";
+export { processTracing } from "./diagnostics/tracing.ts";
 export { kafkaOptionsOf } from "./kafka-options.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";
 export type { Commit, OffsetToCommit } from "./offsets/group-identity.ts";

@@ -1,6 +1,6 @@
 /**
  * The shared options of esbuild for all packages and formats. Everything is bundled except native modules, which npm
- * installs for each platform.
+ * installs for each platform, and optional peer dependencies.
  */
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -16,7 +16,7 @@ export const bundling = {
   bundle: true,
   platform: "node",
   target: "node24",
-  external: ["@node-rs/crc32", "snappy", "lz4-napi"],
+  external: ["@node-rs/crc32", "snappy", "lz4-napi", "@opentelemetry/api"],
   alias: {
     "node:module": join(tools, "node-module.mjs"),
     "node-gyp-build-optional-packages": join(tools, "lmdb-binary.mjs"),

@@ -10,5 +10,6 @@ export const library = {
   streams: join(packages, "streams/src/index.ts"),
   sql: join(packages, "sql/src/program/index.ts"),
   connect: join(packages, "connect/src/connector/index.ts"),
+  opentelemetry: join(packages, "client/src/diagnostics/opentelemetry.ts"),
   registry: join(packages, "registry/src/index.ts"),
 };

@@ -15,6 +15,7 @@ import type { Logger } from "@samsa/env";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
+import { tracedHandler, tracedLoop } from "../diagnostics/traced-processing.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { type Committable, type GroupIdentity, type OffsetToCommit, toRecordList } from "../offsets/group-identity.ts";
 import { offsetsForTimestamp, specialTimestamp } from "../offsets/list-offsets.ts";
@@ -168,7 +169,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   /** Yields one record after the other. Only one loop may run at a time. */
   [Symbol.asyncIterator](): AsyncGenerator<ConsumedRecord<Key, Value>, void, undefined> {
-    return this.#loops.marked(this.#records());
+    return tracedLoop(this.#loops.marked(this.#records()), this.#context.settings.group);
   }
 
   /**
@@ -185,7 +186,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   } = {}): AsyncGenerator<readonly ConsumedRecord<Key, Value>[], void, undefined> {
     checkCount("consumer.batches", "recordsMax", recordsMax);
     checkCount("consumer.batches", "bytesMax", bytesMax);
-    return this.#loops.marked(this.#batches(recordsMax, bytesMax));
+    return tracedLoop(this.#loops.marked(this.#batches(recordsMax, bytesMax)), this.#context.settings.group);
   }
 
   async *#records(): AsyncGenerator<ConsumedRecord<Key, Value>, void, undefined> {
@@ -267,6 +268,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   ): Promise<void> {
     checkCount("consumer.run", "concurrency", concurrency);
     await this.#start();
+    const traced = tracedHandler(handler, this.#context.settings.group);
     const lanes = new KeyOrderedRunner(concurrency, () => this.#ready.wake());
     try {
       for (;;) {
@@ -277,7 +279,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
         await lanes.add(lane, async () => {
           const prepared = this.#prepared(taken);
           if (prepared !== undefined && !(await prepared)) return;
-          await this.#handle(taken, handler);
+          await this.#handle(taken, traced);
           markProcessed(taken);
         });
       }

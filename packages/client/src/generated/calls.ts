@@ -65,6 +65,12 @@ export const methodsOfLogDirsAdmin: Readonly<Record<"describe" | "move", Functio
   "move": {"place":"admin.logDirs.move","parameters":[{"name":"replicas","shape":{"list":{"fields":{"topic":"text","partition":"number","broker":"number","path":"text"}}},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
 
+export const methodsOfMultiRecordSendResult: Readonly<Record<"then" | "catch" | "finally", FunctionShape>> = {
+  "then": {"place":"multiRecordSendResult.then","parameters":[{"name":"onSent","shape":{"oneOf":["function","nothing"]},"isOptional":true},{"name":"onFailed","shape":{"oneOf":["function","nothing"]},"isOptional":true}],"isPromise":true},
+  "catch": {"place":"multiRecordSendResult.catch","parameters":[{"name":"onFailed","shape":{"oneOf":["function","nothing"]},"isOptional":true}],"isPromise":true},
+  "finally": {"place":"multiRecordSendResult.finally","parameters":[{"name":"onSettled","shape":{"oneOf":["function","nothing"]},"isOptional":true}],"isPromise":true},
+};
+
 export const methodsOfPartitionsAdmin: Readonly<Record<"reassign" | "reassignments" | "electLeaders", FunctionShape>> = {
   "reassign": {"place":"admin.partitions.reassign","parameters":[{"name":"partitions","shape":{"list":{"fields":{"topic":"text","partition":"number","replicas":{"oneOf":[{"list":"number"},"nothing"]}}}},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","allowReplicationFactorChange?":"flag"}},"isOptional":true}],"isPromise":true},
   "reassignments": {"place":"admin.partitions.reassignments","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},

@@ -2,7 +2,7 @@
  * The result of `send`: a promise of the record's position. It costs nothing until it is awaited, and awaiting it is
  * optional: `flush()` throws failures that nobody has handled, and they never become unhandled rejections.
  */
-import type { ProducerBatch } from "./sending/producer-batch.ts";
+import type { BatchWaiter, ProducerBatch } from "./sending/producer-batch.ts";
 import type { UnhandledFailure } from "./unhandled-failures.ts";
 
 /** The position of the stored record. */
@@ -15,18 +15,14 @@ export interface SentRecord {
   readonly timestamp: number;
 }
 
-interface Settle {
-  resolve(sent: SentRecord): void;
-  reject(error: unknown): void;
-}
-
 export class Delivery implements Promise<SentRecord> {
   readonly [Symbol.toStringTag]: string = "Delivery";
   #batch: ProducerBatch | undefined;
   #index = 0;
   #failure: UnhandledFailure | undefined;
   #promise: Promise<SentRecord> | undefined;
-  #settle: Settle | undefined;
+  #settle: BatchWaiter | undefined;
+  #observer: BatchWaiter | undefined;
   #over: (() => void) | undefined;
 
   /**
@@ -40,6 +36,23 @@ export class Delivery implements Promise<SentRecord> {
   }
 
   /**
+   * Reports the result once. This does not count as awaiting it either.
+   * @internal
+   */
+  observe(resolve: (sent: SentRecord) => void, reject: (error: unknown) => void): void {
+    // An aborted record has failed for its caller, and may still arrive.
+    const once =
+      <Result>(report: (result: Result) => void) =>
+      (result: Result): void => {
+        if (this.#observer !== undefined) report(result);
+        this.#observer = undefined;
+      };
+    this.#observer = { isObserver: true, resolve: once(resolve), reject: once(reject) };
+    if (this.#failure !== undefined) this.#observer.reject(this.#failure.error);
+    else this.#batch?.whenSettled(this.#index, this.#observer);
+  }
+
+  /**
    * The record was added to a batch.
    * @internal
    */
@@ -47,6 +60,7 @@ export class Delivery implements Promise<SentRecord> {
     this.#batch = batch;
     if (this.#over !== undefined) batch.whenOver(this.#over);
     this.#index = index;
+    if (this.#observer !== undefined) batch.whenSettled(index, this.#observer);
     if (this.#settle !== undefined) batch.whenSettled(index, this.#settle);
   }
 
@@ -57,6 +71,7 @@ export class Delivery implements Promise<SentRecord> {
   failed(error: unknown): UnhandledFailure {
     this.#failure = { error, left: this.#settle === undefined ? 1 : 0 };
     this.#over?.();
+    this.#observer?.reject(error);
     this.#settle?.reject(error);
     return this.#failure;
   }

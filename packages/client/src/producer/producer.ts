@@ -10,6 +10,7 @@ import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
+import { sendTracing } from "../diagnostics/tracing.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { typeHeaderAppender } from "../values/type-headers.ts";
 import { encodeValue, type ValueType } from "../values/value-type.ts";
@@ -17,7 +18,13 @@ import { Delivery } from "./delivery.ts";
 import { isRecordList, MultiRecordSendResult } from "./multi-record-send-result.ts";
 import { partitionerOf } from "./partitioners/partitioner.ts";
 import { Accumulator } from "./placing/accumulator.ts";
-import { checkedBytes, checkedHeaders, checkedTimestamp, checkTopic } from "./placing/encoded-record.ts";
+import {
+  checkedBytes,
+  checkedHeaders,
+  checkedTimestamp,
+  checkTopic,
+  type EncodedRecord,
+} from "./placing/encoded-record.ts";
 import { ProducerIdentity } from "./producer-identity.ts";
 import { type ProducerOptions, type ProducerSettings, producerSettings } from "./producer-options.ts";
 import type { ProducerBatch } from "./sending/producer-batch.ts";
@@ -273,14 +280,30 @@ export class Producer<Key, Value> {
     const { key, value, headers, partition, timestamp } = record;
     const keyName = () => `the key of a record for ${topic}`;
     const valueName = () => `the value of a record for ${topic}`;
-    return this.#accumulator.add({
+    const encoded = {
       topic,
       partition,
       key: key === undefined ? null : checkedBytes(encodeValue(this.#types.key, key, keyName), keyName),
       value: checkedBytes(encodeValue(this.#types.value, value, valueName), valueName),
       headers: this.#completeHeaders(checkedHeaders(headers, topic)),
       timestamp: checkedTimestamp(timestamp ?? this.#context.cluster.world.clock.nowMs(), topic),
-    });
+    };
+    return sendTracing.hasSubscribers ? this.#addTraced(encoded) : this.#accumulator.add(encoded);
+  }
+
+  #addTraced(record: EncodedRecord): Delivery {
+    const { topic, value, headers = [] } = record;
+    const { clientId } = this.#context.cluster.activity;
+    const event = sendTracing.start({ clientId, topic, isTombstone: value === null, headers });
+    const fail = (error: unknown): void => sendTracing.fail(event, error);
+    try {
+      const delivery = this.#accumulator.add({ ...record, headers: checkedHeaders(event.headers, topic) });
+      delivery.observe((result) => sendTracing.finish(Object.assign(event, { result })), fail);
+      return delivery;
+    } catch (error) {
+      fail(error);
+      throw error;
+    }
   }
 
   #settled(batch: ProducerBatch, failure: UnhandledFailure | undefined): void {

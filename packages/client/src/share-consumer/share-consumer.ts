@@ -21,6 +21,7 @@ import type { PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id
 import { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
 import { KeyOrderedRunner } from "../consumer/key-ordered-runner.ts";
 import { LoopContext } from "../consumer/loop-context.ts";
+import { tracedHandler, tracedLoop } from "../diagnostics/traced-processing.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
 import { prepareRecord, waitUntilPrepared } from "../values/prepare-record.ts";
@@ -89,7 +90,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
 
   /** Yields one record after the other. Only one loop may run at a time. */
   [Symbol.asyncIterator](): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
-    return this.#loops.marked(this.#records());
+    return tracedLoop(this.#loops.marked(this.#records()), this.#context.settings.group);
   }
 
   async *#records(): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
@@ -122,11 +123,12 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   ): Promise<void> {
     checkCount("shareConsumer.run", "concurrency", concurrency);
     await this.#start();
+    const traced = tracedHandler(handler, this.#context.settings.group);
     const lanes = new KeyOrderedRunner(concurrency, () => {});
     try {
       for (let taken = await this.#next(); taken !== undefined; taken = await this.#next()) {
         const each = taken;
-        await lanes.add(undefined, () => this.#handle(each, handler));
+        await lanes.add(undefined, () => this.#handle(each, traced));
       }
     } finally {
       this.#fetcher.rest();

@@ -24,7 +24,7 @@ export function mapAsync<Key, Value, Result>({
   timeoutMs,
   keyType,
 }: AsyncMapping<Key, Value, Result>): CreateOperator<Key, Value> {
-  return ({ forward, hold, clock, callMsMax }) => {
+  return ({ forward, hold, bindRecord, clock, callMsMax }) => {
     const limit = timeoutMs > callMsMax ? "transactionTimeoutMs" : "timeoutMs";
     const calls = new KeyOrderedCalls(concurrency);
     return {
@@ -35,11 +35,13 @@ export function mapAsync<Key, Value, Result>({
         const { key, value } = record;
         const id = key === null ? null : serializeOrThrow(keyType, key).toString("latin1");
         const resume = hold();
+        // A call that had to wait starts in the asynchronous context of another record.
+        const inRecord = bindRecord();
         calls.add(id, async (controller) => {
           const { signal } = controller;
           try {
             const deadline = new Deadline(clock, Math.min(timeoutMs, callMsMax), signal);
-            const call = Promise.resolve(map(value, key, { signal }));
+            const call = new Promise<Result>((resolve) => inRecord(() => resolve(map(value, key, { signal }))));
             const result = await deadline.within(call, `${limit}: the call did not end`);
             resume(() => forward({ ...record, value: result }));
           } catch (error) {

@@ -18,6 +18,7 @@ import { PartitionQueues } from "./partition-queues.ts";
 import { PendingAsyncCalls } from "./pending-async-calls.ts";
 import { Progress, type TopicProgress } from "./progress.ts";
 import { RecordTimestampExtractor } from "./record-timestamp-extractor.ts";
+import { RecordTraces } from "./record-traces.ts";
 import { StepError } from "./step-error.ts";
 import { type TaskStepsContext, TaskTopology } from "./task-topology.ts";
 import { Timers } from "./timers.ts";
@@ -42,6 +43,7 @@ export class Task {
   /** The types of the topics whose records may need something before they can be read, such as a schema. */
   readonly #preparing = new Map<string, RecordTypes>();
   readonly #progress: Progress;
+  readonly #traces: RecordTraces;
   readonly #streamTimers = new Timers();
   readonly #clockTimers = new Timers();
   readonly #pendingWork = new PendingAsyncCalls();
@@ -58,6 +60,7 @@ export class Task {
   constructor(topology: Topology, steps: readonly Step[], context: TaskContext) {
     const task = this;
     this.#context = context;
+    this.#traces = new RecordTraces(context.applicationId);
     this.#steps = new TaskTopology(topology, steps, context, {
       get record() {
         return task.#record;
@@ -146,13 +149,24 @@ export class Task {
     this.#record = record;
     if (record.timestamp > this.#streamTimeMs) this.#moveTimeTo(record);
     try {
-      process(record);
-      this.#steps.flush();
+      if (this.#traces.start(record)) this.#processTraced(process, record);
+      else {
+        process(record);
+        this.#steps.flush();
+      }
     } catch (error) {
       this.#progress.hold(record);
       throw this.#failed(error);
     }
     return true;
+  }
+
+  /** A method of its own, because a closure in `processNext` would cost an allocation for each record. */
+  #processTraced(process: (record: TopicRecord) => void, record: TopicRecord): void {
+    this.#traces.runAndRelease(record, () => {
+      process(record);
+      this.#steps.flush();
+    });
   }
 
   /** Marks the failed record as processed. Results that it had before the error are kept. */
@@ -216,6 +230,7 @@ export class Task {
     const wasRunning = this.#state === "running";
     this.#state = "closed";
     this.#pendingWork.drop();
+    this.#traces.close();
     if (wasRunning) await this.#steps.close();
   }
 
@@ -254,8 +269,10 @@ export class Task {
     if (ended === undefined) return false;
     this.#record = ended.record;
     try {
-      this.#steps.inStep(ended.step, ended.resume);
-      this.#steps.flush();
+      this.#traces.runAndRelease(ended.record, () => {
+        this.#steps.inStep(ended.step, ended.resume);
+        this.#steps.flush();
+      });
     } catch (error) {
       throw this.#failed(error);
     }
@@ -270,7 +287,7 @@ export class Task {
       const current = this.#record;
       this.#record = record;
       try {
-        work();
+        this.#traces.run(record, work);
       } finally {
         this.#record = current;
       }
@@ -279,7 +296,10 @@ export class Task {
 
   #hold(step: string, record: TopicRecord | undefined): (resume: () => void) => void {
     if (this.#state === "closed") return () => {};
-    if (record !== undefined) this.#progress.hold(record);
+    if (record !== undefined) {
+      this.#progress.hold(record);
+      this.#traces.hold(record);
+    }
     this.#pendingWork.begin();
     return (resume) => {
       if (this.#state === "closed") return;

@@ -25,15 +25,16 @@ export async function compileExamples(options: ExamplesOptions): Promise<string[
   const blocks = Array.from(text.join("\n").matchAll(/```ts\n(.*?)```/gs), ([, code = ""]) => code);
   const name = `"samsa/${entry}"`;
   const source = JSON.stringify(join(root, `packages/${entry}/src/index.ts`));
+  const tracing = JSON.stringify(join(root, "packages/client/src/diagnostics/opentelemetry.ts"));
   mkdirSync(join(directory, "node_modules", "@types"), { recursive: true });
   symlinkSync(join(root, "node_modules/@types/node"), join(directory, "node_modules/@types/node"));
-  symlinkSync(join(root, "node_modules/@opentelemetry"), join(directory, "node_modules/@opentelemetry"));
   writeFileSync(join(directory, "package.json"), '{ "type": "module" }');
   const files = (isOneProgram ? [blocks.join("\n")] : blocks)
     .filter((code) => code.includes(name))
     .map((code, index) => {
       const file = join(directory, `example-${index}.ts`);
-      writeFileSync(file, code.replaceAll("127.0.0.1:9092", bootstrapServers).replaceAll(name, source));
+      const local = code.replaceAll(name, source).replaceAll('"samsa/opentelemetry"', tracing);
+      writeFileSync(file, local.replaceAll("127.0.0.1:9092", bootstrapServers));
       return file;
     });
   const compiler = join(root, "node_modules/typescript/bin/tsc");

@@ -8,6 +8,8 @@ import type { SentRecord } from "../delivery.ts";
 import type { UnhandledFailure } from "../unhandled-failures.ts";
 
 export interface BatchWaiter {
+  /** An observer does not handle a failure, so `flush` still throws it. */
+  readonly isObserver?: true;
   resolve(sent: SentRecord): void;
   reject(error: unknown): void;
 }
@@ -114,9 +116,10 @@ export class ProducerBatch {
     const waiting = this.#waiting.splice(0);
     const requested = waiting.filter(({ index }) => index < end);
     this.#waiting.push(...waiting.filter(({ index }) => index >= end));
-    const failure = { error, left: end - this.countExpired - requested.length };
+    const handled = requested.filter(({ waiter }) => !waiter.isObserver).length;
+    const failure = { error, left: end - this.countExpired - handled };
     this.#expired.push({ end, failure });
-    this.#awaited -= requested.length;
+    this.#awaited -= handled;
     while ((this.#ages[1]?.firstIndex ?? end + 1) <= end) this.#ages.shift();
     for (const { waiter } of requested) waiter.reject(error);
     return failure;
@@ -138,9 +141,10 @@ export class ProducerBatch {
   }
 
   whenSettled(index: number, waiter: BatchWaiter): void {
+    const handled = waiter.isObserver ? 0 : 1;
     const expired = this.#expired.find(({ end }) => index < end);
     if (expired !== undefined) {
-      expired.failure.left--;
+      expired.failure.left -= handled;
       waiter.reject(expired.failure.error);
       return;
     }
@@ -149,10 +153,10 @@ export class ProducerBatch {
       part.batch.whenSettled(index - part.firstIndex, waiter);
       return;
     }
-    this.#awaited++;
+    this.#awaited += handled;
     if (this.#outcome === undefined) this.#waiting.push({ index, waiter });
     else {
-      if ("error" in this.#outcome) this.#outcome.left--;
+      if ("error" in this.#outcome) this.#outcome.left -= handled;
       this.#settleWaiter(this.#outcome, index, waiter);
     }
   }

@@ -25,7 +25,15 @@ test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delive
     retrying: (reason: string) => reports.push(`${Math.round(simulation.nowMs / 1000)} ${reason.split("\n")[0]}`),
   };
   const sink = (await httpSink.open?.(context as never)) ?? assert.fail();
-  const record = { topic: "calls", originalTopic: "calls", partition: 0, offset: 0, key: null, value: "first" };
+  const record = {
+    topic: "calls",
+    originalTopic: "calls",
+    partition: 0,
+    offset: 0,
+    key: null,
+    value: "first",
+    headers: [],
+  };
   await settle(Promise.resolve(sink.write([record as never])));
   assert.deepEqual([reports, requests], [["10 service has not responded for 10 s."], 2]);
 });

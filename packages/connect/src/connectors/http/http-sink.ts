@@ -151,6 +151,7 @@ class HttpService {
     const { body, type } = requestBodyOf(records, config.format.toLowerCase() as HttpFormat, config["batch.size"] > 1);
     const headers = new Headers({ "content-type": type, ...(authorization === undefined ? {} : { authorization }) });
     for (const [name, value] of headersIn(config.headers)) headers.set(name, value);
+    for (const [name, value] of traceHeadersOf(records)) headers.set(name, value);
     headers.set("idempotency-key", idempotencyKey(records));
     return { method: config.method.toUpperCase(), headers: { accept: "*/*", ...Object.fromEntries(headers) }, body };
   }
@@ -181,6 +182,14 @@ class HttpService {
       timer.cancel();
     }
   }
+}
+
+/** A request with one record continues that record's trace (W3C Trace Context). */
+function traceHeadersOf([record, ...others]: readonly SinkRecord[]): [name: string, value: string][] {
+  return ["traceparent", "tracestate"].flatMap((name): [string, string][] => {
+    const value = others.length === 0 ? record?.headers.findLast(({ key }) => key === name)?.value : undefined;
+    return typeof value === "string" && /^[ -~]{1,512}$/.test(value) ? [[name, value]] : [];
+  });
 }
 
 /** Reads a short response to its end, so that its connection can be used again. */

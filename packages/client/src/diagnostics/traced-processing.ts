@@ -1,0 +1,65 @@
+/** Publishes the handlers and loops of consumers on the tracing channel `samsa:process`. */
+import type { ReceivedRecord } from "../consumer/received-record.ts";
+import { type ProcessTraceEvent, processTracing } from "./tracing.ts";
+
+type Received = ReceivedRecord<unknown, unknown>;
+type Loop<Item> = AsyncGenerator<Item, void, undefined>;
+
+function startProcessing({ topic, partition, offset, headerList }: Received, group: string | undefined) {
+  return processTracing.start({ topic, partition, offset, headers: headerList, group });
+}
+
+export function tracedHandler<Item extends Received>(
+  handler: (record: Item) => unknown,
+  group: string | undefined,
+): (record: Item) => unknown {
+  const traced = async (record: Item): Promise<void> => {
+    const event = startProcessing(record, group);
+    try {
+      await (event.run === undefined ? handler(record) : event.run(() => handler(record)));
+    } catch (error) {
+      processTracing.fail(event, error);
+      throw error;
+    }
+    processTracing.finish(event);
+  };
+  return (record) => (processTracing.hasSubscribers ? traced(record) : handler(record));
+}
+
+/**
+ * Returns the same loop. Only one that starts with subscribers is traced. An error in its body looks like `break`, so
+ * it is not published.
+ */
+export function tracedLoop<Item extends Received | readonly Received[]>(
+  loop: Loop<Item>,
+  group: string | undefined,
+): Loop<Item> {
+  if (!processTracing.hasSubscribers) return loop;
+  let events: ProcessTraceEvent[] = [];
+  const finish = (): void => {
+    for (const event of events.splice(0)) processTracing.finish(event);
+  };
+  const [next, leave] = [loop.next.bind(loop), loop.return.bind(loop)];
+  loop.return = (value) => {
+    finish();
+    return leave(value);
+  };
+  loop.next = async () => {
+    finish();
+    const result = await next();
+    if (result.value === undefined) return result;
+    const { value } = result;
+    events = (Array.isArray(value) ? value : [value]).map((record) => startProcessing(record, group));
+    // The body of a batch belongs to no single record.
+    const only = events.length === 1 ? events[0] : undefined;
+    return {
+      value,
+      // The function with the loop reads this, so it is the only code here that runs in that function's context.
+      get done(): false {
+        only?.enter?.();
+        return result.done as false;
+      },
+    };
+  };
+  return loop;
+}

@@ -1,0 +1,59 @@
+/** Publishes a task's records on the tracing channel `samsa:process`, each until its last asynchronous step has ended. */
+import type { ProcessTraceEvent } from "@samsa/client";
+import { processTracing } from "@samsa/client/internals";
+import type { TopicRecord } from "../records/topic-record.ts";
+
+export class RecordTraces {
+  readonly #applicationId: string;
+  /** Empty unless the channel has subscribers. */
+  readonly #open = new Map<TopicRecord, { readonly event: ProcessTraceEvent; holds: number }>();
+
+  constructor(applicationId: string) {
+    this.#applicationId = applicationId;
+  }
+
+  /** Returns false if the record is not traced. Otherwise it is held once. */
+  start(record: TopicRecord): boolean {
+    if (!processTracing.hasSubscribers) return false;
+    const { topic, partition, offset, headers } = record;
+    const event = processTracing.start({ topic, partition, offset, headers, group: this.#applicationId });
+    this.#open.set(record, { event, holds: 1 });
+    return true;
+  }
+
+  hold(record: TopicRecord): void {
+    const trace = this.#open.get(record);
+    if (trace !== undefined) trace.holds++;
+  }
+
+  /** Runs the work in the context of the record's trace. */
+  run(record: TopicRecord | undefined, work: () => void): void {
+    const run = record === undefined ? undefined : this.#open.get(record)?.event.run;
+    if (run === undefined) work();
+    else run(work);
+  }
+
+  /** Like `run`, and releases one hold. The trace ends with the last one, or if the work throws. */
+  runAndRelease(record: TopicRecord | undefined, work: () => void): void {
+    const trace = record === undefined ? undefined : this.#open.get(record);
+    if (record === undefined || trace === undefined) {
+      work();
+      return;
+    }
+    try {
+      this.run(record, work);
+    } catch (error) {
+      this.#open.delete(record);
+      processTracing.fail(trace.event, error);
+      throw error;
+    }
+    if (--trace.holds > 0) return;
+    this.#open.delete(record);
+    processTracing.finish(trace.event);
+  }
+
+  close(): void {
+    for (const { event } of this.#open.values()) processTracing.finish(event);
+    this.#open.clear();
+  }
+}
