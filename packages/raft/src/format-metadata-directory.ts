@@ -6,9 +6,11 @@
 import type { World } from "@samsa/env";
 import { writeBootstrapCheckpoint } from "./bootstrap-checkpoint.ts";
 import { kraftVersionMax, localVoter } from "./core/voter-set.ts";
+import { withErrorLocation } from "./metadata-file-error.ts";
 import type { Endpoint } from "./raft-client.ts";
 import type { RecordSerde } from "./serde.ts";
-import { encodeSnapshot } from "./snapshot-format.ts";
+import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.ts";
+import { snapshotFileName } from "./snapshot-name.ts";
 import { writeSnapshotFile } from "./snapshot-store.ts";
 
 /** The snapshot has only control records. */
@@ -49,4 +51,15 @@ export async function writeInitialVoters(
   const voters = initialVoters.map(({ nodeId, directoryId, endpoints }) => localVoter(nodeId, directoryId, endpoints));
   const head = { epoch: 0, lastContainedLogTimestampMs: now(), kraftVersion: kraftVersionMax, voters };
   await writeSnapshotFile(world.files, directory, { offset: 0, epoch: 0 }, encodeSnapshot(head, [], noRecords, now));
+}
+
+/** Whether the directory has one initial voter and has never been in an election: its node would found a quorum. */
+export async function isFormattedAsOnlyVoter({ files }: World, metadataDirectory: string): Promise<boolean> {
+  const directory = `${metadataDirectory}/__cluster_metadata-0`;
+  const path = `${directory}/${snapshotFileName({ offset: 0, epoch: 0 })}`;
+  const [snapshot, election] = await Promise.all([files.status(path), files.status(`${directory}/quorum-state`)]);
+  if (snapshot === undefined || election !== undefined) return false;
+  const bytes = await files.readWhole(path);
+  const { controlRecords } = withErrorLocation(path, () => decodeSnapshot(bytes, noRecords));
+  return controlRecords.some((record) => record.type === "voters" && record.voters.length === 1);
 }

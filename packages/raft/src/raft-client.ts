@@ -113,6 +113,8 @@ export interface RaftClient<T> {
   readonly leader: LeaderAndEpoch;
   /** The leader's controller listener; undefined if there is no known leader. */
   readonly leaderEndpoint: Pick<Endpoint, "host" | "port"> | undefined;
+  /** The addresses at which this replica contacts the voters. */
+  readonly voterEndpoints: readonly Endpoint[];
   /** The offset after the last committed record; undefined until this epoch has committed one. */
   readonly highWatermark: number | undefined;
   /** The offset after the last record, including appends that are not written yet. */

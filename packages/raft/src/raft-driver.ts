@@ -17,12 +17,12 @@ import {
   type LeaderWithEpochStart,
 } from "./committed-batch-dispatcher.ts";
 import { catchUpWithSnapshot, controlRecordsOfLog } from "./control-loading.ts";
-import { controlStateAt, lastKraftVersion } from "./core/control-history.ts";
+import { controlStateAt, lastKraftVersion, lastVoters } from "./core/control-history.ts";
 import { describeQuorum } from "./core/describe.ts";
 import { readElectionState, writeElectionState } from "./core/election-state.ts";
 import type { Effect, ElectionTimings, Input, RaftState } from "./core/state.ts";
 import { initialRaftState, nextDeadlineMs, step } from "./core/step.ts";
-import { localVoter, staticVoter } from "./core/voter-set.ts";
+import { endpointAt, localVoter, staticVoter } from "./core/voter-set.ts";
 import { withErrorLocation } from "./metadata-file-error.ts";
 import { QuorumMember } from "./quorum/quorum-member.ts";
 import { noNetwork, type QuorumNetwork } from "./quorum/quorum-network.ts";
@@ -67,6 +67,8 @@ export interface QuorumOptions {
   /** `controller.quorum.bootstrap.servers`: the nodes to query for the leader. */
   readonly bootstrapServers: readonly Pick<Endpoint, "host" | "port">[];
   readonly timings: ElectionTimings & { readonly retryBackoffMs: number };
+  /** Whether this controller replaces the voter of its previous disk. */
+  readonly regainsVote?: boolean;
   /** Whether this controller adds itself to the voters (`controller.quorum.auto.join.enable`). */
   readonly joins?: boolean;
 }
@@ -191,6 +193,11 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
 
   get leaderEndpoint(): Pick<Endpoint, "host" | "port"> | undefined {
     return knownLeader(this.#state).endpoint;
+  }
+
+  get voterEndpoints(): Endpoint[] {
+    const { history, listenerName } = this.#state;
+    return lastVoters(history).flatMap(({ endpoints }) => endpointAt(endpoints, listenerName) ?? []);
   }
 
   get highWatermark(): number | undefined {

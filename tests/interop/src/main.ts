@@ -169,6 +169,7 @@ const suites: readonly Suite[] = [
   { name: "streams-handover", needs: ["java-clients"], brokers: both },
   { name: "command-line", needs: ["java-clients"], brokers: both },
   { name: "cluster-commands", needs: ["java-clients"], brokers: both },
+  { name: "nodes-come-and-go", needs: ["kafka"], brokers: both },
   { name: "sql-clients", needs: ["kafka", "python"], brokers: both, core: true },
   { name: "registry-clients", needs: ["registry-clients", "python"], brokers: ["samsa"], core: true },
   { name: "registry-extremes", needs: ["python"], brokers: ["samsa"] },
@@ -287,6 +288,7 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_CRASH_KILLS: "1000" },
     soak: true,
   },
+  { name: "long-year", needs: [], brokers: ["samsa"], file: "year", environment: { SAMSA_SEEDS: "10" }, soak: true },
   {
     name: "long-returning-replicas",
     needs: [],

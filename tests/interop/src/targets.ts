@@ -162,12 +162,11 @@ export async function setUpNode(options: SetupOptions = {}): Promise<NodeSetup> 
     ...options.properties,
   };
   const configFile = join(directory, "server.properties");
-  writeFileSync(
-    configFile,
-    Object.entries(properties)
-      .map(([key, value]) => `${key}=${value}\n`)
-      .join(""),
-  );
+  const text = Object.entries(properties)
+    .map(([key, value]) => `${key}=${value}\n`)
+    .join("");
+  // Both kinds of brokers are formatted alike, unless the properties enable the balancer.
+  writeFileSync(configFile, `samsa.balancer.enable=false\n${text}`);
   const clusterId = "5L6g3nShT-eMCtK--X86sw";
   const formatArgs = [
     "format",
@@ -186,6 +185,7 @@ export async function setUpNode(options: SetupOptions = {}): Promise<NodeSetup> 
   } else {
     await kafkaTool("kafka.tools.StorageTool", formatArgs, {}, options.kafkaVersion);
   }
+  writeFileSync(configFile, text);
   return {
     directory,
     configFile,

@@ -17,6 +17,7 @@ type Scenario = (seed: number, options?: { readonly logger?: Logger }) => Promis
 
 const scenarios: Readonly<Record<string, () => Promise<Scenario>>> = {
   cluster: async () => (await import("./cluster/cluster-scenario.ts")).runClusterScenario,
+  year: async () => (await import("./year/year-scenario.ts")).runYearScenario,
   node: async () => (await import("./scenario.ts")).runScenario,
   copying: async () => (await import("./copying/copy-scenario.ts")).runCopyScenario,
   client: async () => (await import("./client/client-scenario.ts")).runClientScenario,

@@ -40,6 +40,8 @@ export interface NodeServices {
   readonly tokenChecks: TokenChecks;
   readonly raft: RaftClient<MetadataRecord>;
   readonly controller: ControllerRequests;
+  /** Notifies this node's own controller; only on a controller's listener. */
+  readonly heartbeatConnectionClosed?: (brokerId: number) => void;
   /** Administration of the quorum: by the node's own replica or by the leader, as with `controller`. */
   readonly quorum: QuorumAdministration;
   readonly partitions: Partitions;

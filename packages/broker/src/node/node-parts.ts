@@ -4,6 +4,7 @@ import type { LogStore } from "@samsa/log";
 import type { Controller } from "@samsa/metadata";
 import { emptyImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
+import { Balancer } from "../balancer/balancer.ts";
 import { CordonedDirectories } from "../configuration/cordoned-directories.ts";
 import { DynamicLimits } from "../configuration/dynamic-limits.ts";
 import { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
@@ -138,7 +139,8 @@ async function openParts(startup: NodeStartup, configuration: EffectiveConfigura
   servicesByRole.broker.current = services;
   // A request to a controller's listener is for that controller, even if it is not the active one.
   const own = { controller: controller.requests, quorum: localQuorumAdministration(() => raft.requests) };
-  servicesByRole.controller.current = { ...services, ...own };
+  const heartbeatConnectionClosed = (brokerId: number) => controller.brokerConnectionClosed(brokerId);
+  servicesByRole.controller.current = { ...services, ...own, heartbeatConnectionClosed };
   return {
     ...opened,
     ...joined,
@@ -167,6 +169,7 @@ function followMetadata(startup: NodeStartup, parts: OpenedParts, store: LogStor
   whenVisible(() => fullDisks.metadataChanged());
   startup.closeWith(async () => fullDisks.close());
   broker.current = brokerLifecycle(startup, parts, { store, cordoned });
+  whenVisible((image) => broker.current?.metadataChanged(image));
   loader.addPublisher(partitions);
   return broker.current;
 }
@@ -226,4 +229,14 @@ async function join(startup: NodeStartup, parts: OpenedParts): Promise<void> {
   await partitions.setStrayLogsAside();
   await parts.remoteStorage?.begin();
   for (const listener of forClients) listener.open();
+  startBalancer(startup, parts);
+}
+
+function startBalancer(startup: NodeStartup, { controller, partitions, whenVisible }: OpenedParts): void {
+  const { config, interNodeSecurity } = startup.options;
+  const image = () => partitions.visible;
+  const balancer = new Balancer(startup.world, { config, controller, security: interNodeSecurity.atBrokers, image });
+  balancer.update(image());
+  whenVisible((visible) => balancer.update(visible));
+  startup.closeWith(() => balancer.close());
 }

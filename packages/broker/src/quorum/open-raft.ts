@@ -64,6 +64,7 @@ export async function openRaft(world: World, options: OpenRaftOptions): Promise<
       network,
       bootstrapServers: config.quorumBootstrapServers.filter((server) => !isOwn(server, advertised)),
       timings: config.quorum,
+      regainsVote: config.roles.includes("controller"),
       joins: config.quorumAutoJoinEnable && config.roles.includes("controller"),
     },
     onFault,

@@ -7,6 +7,7 @@ import type { World } from "@samsa/env";
 import type { QuorumNetwork } from "@samsa/raft";
 import type { Endpoint, NodeConfig } from "../configuration/node-config.ts";
 import { type ConnectionSecurity, interNodeConnectionOptions } from "../other-nodes/connection-options.ts";
+import { isRefusedConnection } from "../other-nodes/refused-ports.ts";
 import { RaftTrafficCounters } from "./raft-traffic-counters.ts";
 
 export interface QuorumConnections extends QuorumNetwork {
@@ -52,6 +53,7 @@ export function connectToQuorum(
       traffic.responses++;
       return response;
     },
+    isRefusal: (error) => KafkaError.is(error) && isRefusedConnection(error.cause),
     close: () => connections.close(),
   };
 }

@@ -6,24 +6,27 @@ import type { World } from "@samsa/env";
 import { writeMetaProperties } from "@samsa/log";
 import { defaultBootstrapRecords, metadataRecordSerde } from "@samsa/metadata";
 import { randomUuid } from "@samsa/protocol";
-import { formatMetadataDirectory } from "@samsa/raft";
+import { formatMetadataDirectory, type InitialVoter, writeInitialVoters } from "@samsa/raft";
 import type { NodeConfig } from "../configuration/node-config.ts";
 
 export interface SimulatedFormat {
   readonly clusterId: string;
   /** The node is the cluster's only voter, according to its log and not its configuration. */
   readonly isStandalone?: boolean;
+  /** Of a dynamic quorum; they only affect a node that is one of them. */
+  readonly initialVoters?: readonly InitialVoter[];
 }
 
 export async function formatSimulatedNode(
   world: World,
   config: NodeConfig,
-  { clusterId, isStandalone = false }: SimulatedFormat,
+  { clusterId, isStandalone = false, initialVoters = [] }: SimulatedFormat,
 ): Promise<void> {
   const { nodeId, logDirectories, metadataLogDirectory, quorumBootstrapServers } = config;
   const endpoints = quorumBootstrapServers.map((server) => ({ name: "CONTROLLER", ...server }));
   for (const path of logDirectories) {
-    const directoryId = randomUuid(world.random.bytes(16));
+    const voter = path === metadataLogDirectory ? initialVoters.find((each) => each.nodeId === nodeId) : undefined;
+    const directoryId = voter?.directoryId ?? randomUuid(world.random.bytes(16));
     await world.files.makeDirectory(path);
     await world.files.syncDirectory("/");
     await formatMetadataDirectory(world, {
@@ -32,6 +35,7 @@ export async function formatSimulatedNode(
       serde: metadataRecordSerde,
       standalone: isStandalone && path === metadataLogDirectory ? { nodeId, directoryId, endpoints } : undefined,
     });
+    if (voter !== undefined) await writeInitialVoters(world, path, initialVoters);
     await writeMetaProperties(world, path, { clusterId, nodeId, directoryId });
   }
 }

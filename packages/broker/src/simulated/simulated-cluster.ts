@@ -15,6 +15,7 @@ import assert from "node:assert";
 import type { BufferPool, World } from "@samsa/env";
 import { createBufferPool, type Simulation } from "@samsa/env/simulated";
 import { randomUuid } from "@samsa/protocol";
+import type { InitialVoter } from "@samsa/raft";
 import type { NodeConfig, NodeRole } from "../configuration/node-config.ts";
 import { createNode, type Node } from "../node/node.ts";
 import type { NodeView } from "../node/node-view.ts";
@@ -27,6 +28,8 @@ const combined: readonly NodeRole[] = ["broker", "controller"];
 export interface SimulatedClusterOptions {
   /** The number of combined nodes, or the roles of each node by its id. */
   readonly nodes: number | Readonly<Record<number, readonly NodeRole[]>>;
+  /** The voters are in the log, so that a controller with an empty disk is not a voter until it has replaced its old one. */
+  readonly isQuorumDynamic?: boolean;
   /** Returns the rack of a node. Nodes have none by default. */
   readonly rackOf?: (id: number) => string;
   /** Kafka configuration for all nodes. */
@@ -46,6 +49,10 @@ export class SimulatedCluster {
   readonly #options: SimulatedClusterOptions;
   readonly #roles: Map<number, readonly NodeRole[]>;
   readonly #voters: NodeConfig["quorumVoters"];
+  /** Only of a dynamic quorum. */
+  readonly #initialVoters: readonly InitialVoter[];
+  /** Nodes whose first disk was replaced. */
+  readonly #replaced = new Set<number>();
   readonly #lives = new Map<number, Life>();
   readonly #formatted = new Set<number>();
   /** Nodes whose last process has ended. */
@@ -64,6 +71,11 @@ export class SimulatedCluster {
       .filter(([, each]) => each.includes("controller"))
       .map(([nodeId]) => ({ nodeId, host: hostOf(nodeId), port: controllerPort }));
     this.clusterId = randomUuid(simulation.world("cluster").random.bytes(16));
+    this.#initialVoters = (options.isQuorumDynamic === true ? this.#voters : []).map(({ nodeId, ...address }) => ({
+      nodeId,
+      directoryId: randomUuid(simulation.world("cluster").random.bytes(16)),
+      endpoints: [{ name: "CONTROLLER", ...address }],
+    }));
   }
 
   get ids(): readonly number[] {
@@ -97,7 +109,8 @@ export class SimulatedCluster {
     if (this.#dead.delete(id)) this.simulation.restart(hostOf(id));
     const world = around(this.simulation.world(hostOf(id)));
     const config = this.configOf(id);
-    if (!this.#formatted.has(id)) await formatSimulatedNode(world, config, this);
+    const initialVoters = this.#replaced.has(id) ? [] : this.#initialVoters;
+    if (!this.#formatted.has(id)) await formatSimulatedNode(world, config, { clusterId: this.clusterId, initialVoters });
     this.#formatted.add(id);
     const pool = createBufferPool({ bytesMax: pooledBytesMax, poison: true });
     const node = await createNode(world, config, { pool });
@@ -141,6 +154,7 @@ export class SimulatedCluster {
     assert(this.#dead.has(id), `node ${id} is not running`);
     this.simulation.files(hostOf(id)).empty();
     this.#formatted.delete(id);
+    this.#replaced.add(id);
   }
 
   isRunning(id: number): boolean {
@@ -180,7 +194,7 @@ export class SimulatedCluster {
       nodeId: id,
       host,
       roles,
-      voters: this.#voters,
+      ...(this.#initialVoters.length > 0 ? { bootstrapServers: this.#voters } : { voters: this.#voters }),
       ...(rackOf === undefined ? {} : { rack: rackOf(id) }),
       ...(settings === undefined ? {} : { settings }),
     });

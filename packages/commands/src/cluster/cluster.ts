@@ -13,29 +13,36 @@ import { fencedBrokersOf } from "../cluster-command/fenced-brokers.ts";
 import { print } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { type RemoveOptions, removeNode, unregisterBroker } from "./cluster-remove.ts";
 
-interface ClusterCommandOptions extends ClusterOptions {
+interface ClusterCommandOptions extends ClusterOptions, RemoveOptions {
   readonly id?: number;
   readonly includeFencedBrokers?: true;
 }
 
-const actions = ["cluster-id", "list-endpoints", "unregister"] as const;
+const actions = ["cluster-id", "list-endpoints", "unregister", "remove"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: false });
   command
-    .option("--id <broker>", "unregister: the id of a broker that will not return", parseWholeNumber)
+    .option("--id <broker>", "remove, unregister: the id of the node", parseWholeNumber)
+    .option("--replication-factor <number>", "remove: do not replace replicas of partitions that keep this many", parseWholeNumber)
+    .option("--throttle <bytes>", "remove: the maximum rate of copying from and to each broker", parseWholeNumber)
+    .option("--force", "remove, unregister: although the quorum may end, or partitions lose replicas or leaders")
+    .option("--yes", "remove: start without confirmation")
     .option("--include-fenced-brokers", "list-endpoints: include fenced brokers");
   addClusterOptions(command, "--config");
   addOutputOptions(command);
   command.action(async (words: readonly string[], options: ClusterCommandOptions) => {
     const { action, names } = parseAction(command, actions, words);
-    await withAdmin(options, async ({ cluster }) => {
-      if (action === "unregister") {
+    await withAdmin(options, async (admin) => {
+      const { cluster } = admin;
+      if (action === "unregister" || action === "remove") {
         const id = options.id ?? Number(names[0] ?? Number.NaN);
-        if (!Number.isInteger(id)) throw new StartError("Missing broker id. Usage: samsa cluster unregister --id ID");
-        await cluster.unregister(id);
-        return print(terminal, options, { id }, () => `Broker ${id} is no longer registered.\n`);
+        if (!Number.isInteger(id)) throw new StartError(`Missing broker id. Usage: samsa cluster ${action} --id ID`);
+        if (action === "unregister") return unregisterBroker({ terminal, admin, id, options });
+        if (names.length > 1 || names[0] === "") throw new StartError("Name one node. Usage: samsa cluster remove ID");
+        return removeNode({ terminal, admin, id, options });
       }
       const described = await cluster.describe({ includeFenced: options.includeFencedBrokers === true });
       const { clusterId, brokers } = described;

@@ -4,12 +4,14 @@ import { StartError } from "../calling/start-error.ts";
 import { type OutputOptions, print } from "../terminal/output.ts";
 import { formatAddress } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { checkVoterRemoval } from "./voter-removal.ts";
 
 export interface QuorumChangeOptions extends OutputOptions {
   readonly commandConfig?: string;
   readonly controllerId?: number;
   readonly controllerDirectoryId?: string;
   readonly dryRun?: true;
+  readonly force?: true;
 }
 
 type Voter = Parameters<Admin["cluster"]["addVoter"]>[0];
@@ -49,6 +51,7 @@ export async function removeController(
   const id = options.controllerId ?? Number(word ?? Number.NaN);
   if (!Number.isInteger(id)) throw new StartError("Missing controller id. Usage: samsa quorum remove-controller ID");
   const directoryId = options.controllerDirectoryId ?? (await directoryOf(admin, id));
+  if (options.force !== true) await checkVoterRemoval(admin, id);
   if (options.dryRun !== true) await admin.cluster.removeVoter({ id, directoryId });
   const begin = options.dryRun === true ? "DRY RUN of removing" : "Removed";
   print(

@@ -2,9 +2,10 @@
  * `samsa quorum`: kafka-metadata-quorum.sh. Shows the leader, the voters and the observers of the controller quorum,
  * and their lag.
  */
-import type { Admin } from "@samsa/client";
+import { type Admin, KafkaError } from "@samsa/client";
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
+import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
@@ -19,6 +20,7 @@ import { readableDuration, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { addController, type QuorumChangeOptions, removeController, type VoterConfigReader } from "./quorum-change.ts";
+import { timeOfQuorum } from "./voter-removal.ts";
 
 export type { VoterConfigReader } from "./quorum-change.ts";
 
@@ -30,6 +32,8 @@ interface QuorumOptions extends ClusterOptions, QuorumChangeOptions {
 
 type Quorum = Awaited<ReturnType<Admin["cluster"]["quorum"]>>;
 
+/** A running voter fetches twice a second. */
+const silentMsMax = 5000;
 const actions = ["describe", "add-controller", "remove-controller"] as const;
 
 export function define(command: Command, terminal: Terminal, voterOf: VoterConfigReader): void {
@@ -43,6 +47,7 @@ export function define(command: Command, terminal: Terminal, voterOf: VoterConfi
       "-d, --controller-directory-id <id>",
       "remove-controller: the directory id, if the controller id is ambiguous",
     )
+    .option("--force", "remove-controller: although no majority of the other voters is running")
     .option("--dry-run", "add-controller, remove-controller: print the change without applying it");
   addClusterOptions(command);
   addOutputOptions(command);
@@ -55,7 +60,7 @@ export function define(command: Command, terminal: Terminal, voterOf: VoterConfi
         return addController(terminal, admin, { file, voterOf }, options);
       }
       if (action === "remove-controller") return removeController(terminal, admin, word, options);
-      const quorum = await admin.cluster.quorum();
+      const quorum = await describeQuorum(admin);
       const clusterId = terminal.isForKafkaScripts ? (await admin.cluster.describe()).clusterId : "";
       const isReplication = options.replication === true;
       print(
@@ -69,8 +74,23 @@ export function define(command: Command, terminal: Terminal, voterOf: VoterConfi
   });
 }
 
-/** The format is that of Kafka's tool. */
-function status({ leaderId, leaderEpoch, highWatermark, voters, observers }: Quorum): string {
+/** Brokers respond without a quorum, so their response tells a missing quorum from an unreachable cluster. */
+async function describeQuorum(admin: Admin): Promise<Quorum> {
+  try {
+    return await admin.cluster.quorum();
+  } catch (error) {
+    if (!KafkaError.is(error) || !error.code.endsWith("TIMED_OUT")) throw error;
+    await admin.cluster.describe();
+    throw new StartError(
+      "There is no active controller: a broker responds, but no majority of the voters is running or reachable. Start the stopped controllers; samsa health names them.",
+    );
+  }
+}
+
+function status(quorum: Quorum): string {
+  const { leaderId, leaderEpoch, highWatermark, voters, observers } = quorum;
+  const isSilent = ({ lastFetchTimestamp }: Quorum["voters"][number]) =>
+    timeOfQuorum(quorum) - lastFetchTimestamp > silentMsMax;
   const leader = voters.find(({ id }) => id === leaderId);
   const followers = [...voters, ...observers].filter(({ id }) => id !== leaderId);
   const lag = Math.max(
@@ -78,7 +98,7 @@ function status({ leaderId, leaderEpoch, highWatermark, voters, observers }: Quo
     ...followers.map(({ logEndOffset }) => (leader?.logEndOffset ?? logEndOffset) - logEndOffset),
   );
   const ids = (replicas: Quorum["voters"]) =>
-    replicas.length === 0 ? "none" : replicas.map(({ id }) => id).join(", ");
+    replicas.length === 0 ? "none" : replicas.map((each) => `${each.id}${isSilent(each) ? " (not fetching)" : ""}`).join(", ");
   const lines = { LeaderId: leaderId, LeaderEpoch: leaderEpoch, HighWatermark: highWatermark, MaxFollowerLag: lag };
   const width = "MaxFollowerLag:".length;
   return Object.entries({ ...lines, Voters: ids(voters), Observers: ids(observers) })

@@ -15,6 +15,8 @@ export interface PartitionReplicas extends TopicPartition {
 export interface BrokerWithRack {
   readonly id: number;
   readonly rack: string | null;
+  /** It keeps its replicas, but gets no new ones. */
+  readonly isCordoned?: boolean;
 }
 
 export interface PartitionAssignment {
@@ -34,7 +36,7 @@ const nothing: ReadonlySet<PartitionAssignment> = new Set();
 
 export class Placement {
   readonly partitions: readonly PartitionAssignment[];
-  /** The brokers that may have replicas, in order of preference if nothing else decides. */
+  /** The brokers that may get replicas, in order of preference if nothing else decides. */
   readonly brokers: readonly number[];
   readonly #racks: ReadonlyMap<number, string>;
   readonly replicas = new PartitionsByBroker();
@@ -43,7 +45,7 @@ export class Placement {
 
   /** Replicas on brokers that are not in the list are dropped. */
   constructor(partitions: readonly PartitionReplicas[], brokers: readonly BrokerWithRack[]) {
-    this.brokers = brokers.map(({ id }) => id);
+    this.brokers = brokers.filter(({ isCordoned }) => isCordoned !== true).map(({ id }) => id);
     // Racks are ignored unless all brokers have one.
     const isRackAware = brokers.every(({ rack }) => rack !== null);
     this.#racks = new Map(brokers.map(({ id, rack }) => [id, isRackAware ? (rack ?? "") : ""]));

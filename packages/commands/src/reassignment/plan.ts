@@ -19,7 +19,7 @@ export interface PlanOptions {
   /** The allowed brokers; of several equally good ones the first is chosen. */
   readonly brokers: readonly BrokerWithRack[];
   /** The number of replicas of each partition; by default it stays the same. */
-  readonly replicationFactor?: number | undefined;
+  readonly replicationFactor?: number | ((partition: PartitionReplicas) => number) | undefined;
   /** Also move replicas only to balance the brokers. */
   readonly isBalancing: boolean;
 }
@@ -30,8 +30,10 @@ export function planReassignment(
   { brokers, replicationFactor, isBalancing }: PlanOptions,
 ): PartitionReplicas[] {
   const placement = new Placement(partitions, brokers);
-  for (const partition of placement.partitions)
-    setCount(placement, partition, replicationFactor ?? partition.before.replicas.length);
+  for (const partition of placement.partitions) {
+    const count = typeof replicationFactor === "function" ? replicationFactor(partition.before) : replicationFactor;
+    setCount(placement, partition, count ?? partition.before.replicas.length);
+  }
   if (isBalancing) for (const partition of placement.partitions) spreadOverRacks(placement, partition);
   level(placement, (from, to, taken) => copyBetween(placement, { from, to, taken }));
   if (isBalancing)

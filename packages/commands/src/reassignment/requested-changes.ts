@@ -1,8 +1,11 @@
 /** Determines the changes of `samsa reassign` from its options: from a file, or from a generated plan. */
 import type { Admin } from "@samsa/client";
+import { type ClusterLoad, planBalance } from "@samsa/metadata/balancing";
 import { StartError } from "../calling/start-error.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
+import { byPartition } from "../terminal/by-partition.ts";
+import { describeBalancer, describeLoad, describeLoadWithTraffic, withTargetReplicas } from "./describe-load.ts";
 import { readReassignment, readTopics } from "./kafka-json.ts";
 import type { BrokerWithRack, PartitionReplicas } from "./placement.ts";
 import { planReassignment } from "./plan.ts";
@@ -29,6 +32,7 @@ export interface RequestedChanges {
   readonly changes: readonly PartitionChange[];
   /** The names of partitions that cannot be copied now because they have no leader. */
   readonly withoutLeader: ReadonlySet<string>;
+  readonly load: ClusterLoad;
 }
 
 /** Whether the options describe a new assignment. */
@@ -39,39 +43,83 @@ export function hasTargetAssignment(options: TargetOptions): boolean {
 
 /** Throws `StartError` if the request is impossible. */
 export async function requestedChanges(admin: Admin, options: TargetOptions): Promise<RequestedChanges> {
-  const [topics, { brokers }] = await Promise.all([admin.topics.list(), admin.cluster.describe()]);
-  const all = topics.flatMap(partitionsOf);
-  const withoutLeader = new Set(
-    topics.flatMap(({ name: topic, partitions }) =>
-      partitions.filter(({ leader }) => leader < 0).map(({ partition }) => partitionName({ topic, partition })),
-    ),
-  );
+  const isBalancerPlan = hasOnlyBalance(options);
+  const reassignments = await admin.partitions.reassignments();
+  const [topics, measured] = await Promise.all([
+    admin.topics.list(),
+    isBalancerPlan ? describeLoadWithTraffic(admin) : describeLoad(admin),
+  ]);
+  const load = withTargetReplicas(measured, reassignments);
+  const all = load.partitions.map(({ topic, partition, replicas }) => ({ topic, partition, replicas }));
+  const withoutLeader = new Set(load.partitions.filter(({ hasLeader }) => !hasLeader).map(partitionName));
+  const { brokers: unfenced } = await admin.cluster.describe();
+  const brokers = load.brokers.filter(({ id }) => unfenced.some((broker) => broker.id === id));
   if (options.reassignmentJsonFile !== undefined) {
     const plan = checkedFile(options.reassignmentJsonFile, all, brokers);
     const planned = new Set(plan.map(partitionName));
-    return {
-      before: all.filter((each) => planned.has(partitionName(each))),
-      changes: changesOf(all, plan),
-      withoutLeader,
-    };
+    const before = all.filter((each) => planned.has(partitionName(each)));
+    return { before, changes: changesOf(measured.partitions, plan), withoutLeader, load };
   }
-  const chosen = chosenTopics(topics, options).flatMap(partitionsOf);
+  const names = new Set(chosenTopics(topics, options).map(({ name }) => name));
+  const chosen = all.filter(({ topic }) => names.has(topic));
   const allowed = allowedBrokers(brokers, options);
-  const { replicationFactor } = options;
   if (options.brokers === undefined) refuseAbsent(chosen, brokers, options.removeBroker ?? []);
-  refuseImpossible(chosen, allowed, options);
+  const countOf = replicaCounts(topics, allowed, options);
+  refuseImpossible(chosen, allowed, countOf, options);
+  const plan = isBalancerPlan
+    ? await balancerPlan(admin, load)
+    : planReassignment(chosen, {
+        brokers: emptiestFirst(allowed, all),
+        replicationFactor: countOf,
+        isBalancing: options.balance === true || options.brokers !== undefined,
+      });
+  return { before: chosen, changes: changesOf(chosen, plan), withoutLeader, load };
+}
+
+function hasOnlyBalance({ balance, ...others }: TargetOptions): boolean {
+  return balance === true && !hasTargetAssignment(others) && !hasTopics(others) && others.disableRackAware !== true;
+}
+
+function hasTopics({ topics, topicsToMoveJsonFile }: TargetOptions): boolean {
+  return (topics ?? topicsToMoveJsonFile) !== undefined;
+}
+
+async function balancerPlan(admin: Admin, load: ClusterLoad): Promise<PartitionReplicas[]> {
+  const { excludedTopics } = await describeBalancer(admin);
+  const partitions = load.partitions.map((each) =>
+    excludedTopics.includes(each.topic) ? { ...each, mobility: "fixed" as const } : each,
+  );
+  const { moves } = planBalance({ ...load, partitions }, { isExact: true });
+  return moves.map(({ topic, partition, after }) => ({ topic, partition, replicas: after })).sort(byPartition);
+}
+
+/** The plan prefers the first of equal brokers. Without this order, small topics would all be placed on the same one. */
+function emptiestFirst(brokers: readonly BrokerWithRack[], all: readonly PartitionReplicas[]): BrokerWithRack[] {
   const loads = Map.groupBy(
     all.flatMap(({ replicas }) => replicas),
     (broker) => broker,
   );
-  const plan = planReassignment(chosen, {
-    // The plan prefers the first of equal brokers, so the broker with the fewest replicas comes first. Otherwise small
-    // topics would all be placed on the same one.
-    brokers: allowed.toSorted((a, b) => (loads.get(a.id)?.length ?? 0) - (loads.get(b.id)?.length ?? 0) || a.id - b.id),
-    replicationFactor,
-    isBalancing: options.balance === true || options.brokers !== undefined,
-  });
-  return { before: chosen, changes: changesOf(chosen, plan), withoutLeader };
+  return brokers.toSorted((a, b) => (loads.get(a.id)?.length ?? 0) - (loads.get(b.id)?.length ?? 0) || a.id - b.id);
+}
+
+/**
+ * Returns the number of replicas for each partition. When brokers are emptied, the replication factor is an upper
+ * limit, and internal topics keep as many replicas as they can unless they are included.
+ */
+function replicaCounts(topics: readonly Topic[], allowed: readonly BrokerWithRack[], options: TargetOptions) {
+  const { replicationFactor, removeBroker, internal } = options;
+  const kept = new Set(topics.filter(({ isInternal }) => isInternal && internal !== true).map(({ name }) => name));
+  return (partition: PartitionReplicas): number => {
+    const { topic, replicas } = partition;
+    if (replicationFactor === undefined) return replicas.length;
+    if (removeBroker === undefined || hasTopics(options)) return replicationFactor;
+    const most = kept.has(topic) ? Math.max(replicationFactor, possibleCount(partition, allowed)) : replicationFactor;
+    return Math.min(replicas.length, most);
+  };
+}
+
+function possibleCount({ replicas }: PartitionReplicas, allowed: readonly BrokerWithRack[]): number {
+  return allowed.filter(({ id, isCordoned }) => isCordoned !== true || replicas.includes(id)).length;
 }
 
 export function partitionsOf({ name, partitions }: Topic): PartitionReplicas[] {
@@ -102,23 +150,26 @@ function checkedFile(
 
 /**
  * Returns the named topics. If none is named, returns all topics, or with a new replication factor only non-internal
- * ones, unless `internal` is set.
+ * ones, unless `internal` is set or a broker is emptied.
  */
 function chosenTopics(topics: readonly Topic[], options: TargetOptions): Topic[] {
-  const { topics: names, topicsToMoveJsonFile: file, internal, replicationFactor } = options;
+  const { topics: names, topicsToMoveJsonFile: file, internal, replicationFactor, removeBroker } = options;
   const named = [...(names === undefined ? [] : [names]), ...(file === undefined ? [] : readTopics(file))];
   if (named.length > 0) return chooseTopics(topics, named);
-  return topics.filter(({ isInternal }) => !isInternal || internal === true || replicationFactor === undefined);
+  const hasInternal = internal === true || replicationFactor === undefined || removeBroker !== undefined;
+  return topics.filter(({ isInternal }) => !isInternal || hasInternal);
 }
 
-function allowedBrokers(brokers: readonly BrokerWithRack[], options: TargetOptions): BrokerWithRack[] {
+/** Without racks, each machine counts as one. `--brokers` may name cordoned brokers. */
+function allowedBrokers(brokers: ClusterLoad["brokers"], options: TargetOptions): BrokerWithRack[] {
   const { brokers: list, removeBroker = [], disableRackAware } = options;
   const ids = list === undefined ? brokers.map(({ id }) => id) : parseNumberList(list);
   if (ids === undefined) throw new StartError(`--brokers ${list}: expected ids such as 1,2`);
   checkBrokers(ids, brokers);
+  const hasRacks = disableRackAware !== true && brokers.every(({ rack }) => rack !== null);
   return brokers
     .filter(({ id }) => ids.includes(id) && !removeBroker.includes(id))
-    .map(({ id, rack }) => ({ id, rack: disableRackAware === true ? null : rack }));
+    .map(({ id, rack, machine, isCordoned }) => ({ id, rack: hasRacks ? rack : machine, isCordoned: isCordoned && list === undefined }));
 }
 
 function checkBrokers(ids: readonly number[], brokers: readonly { readonly id: number }[]): void {
@@ -131,20 +182,21 @@ function checkBrokers(ids: readonly number[], brokers: readonly { readonly id: n
 function refuseImpossible(
   partitions: readonly PartitionReplicas[],
   allowed: readonly BrokerWithRack[],
+  countOf: (partition: PartitionReplicas) => number,
   { replicationFactor }: TargetOptions,
 ): void {
-  const available = allowed.length === 1 ? "1 broker is available" : `${allowed.length} brokers are available`;
-  if (replicationFactor !== undefined) {
-    if (replicationFactor < 1) throw new StartError("A partition needs at least one replica.");
-    if (replicationFactor > allowed.length)
-      throw new StartError(`Cannot assign ${replicationFactor} replicas: ${available}.`);
-    return;
-  }
-  const largest = partitions.find(({ replicas }) => replicas.length > allowed.length);
-  if (largest === undefined) return;
-  const { topic, replicas } = largest;
+  if (replicationFactor !== undefined && replicationFactor < 1)
+    throw new StartError("A partition needs at least one replica.");
+  const impossible = partitions.find((partition) => countOf(partition) > possibleCount(partition, allowed));
+  const count = impossible === undefined ? allowed.length : possibleCount(impossible, allowed);
+  const cordoned = count < allowed.length ? " and not cordoned" : "";
+  const available = `${count === 1 ? "1 broker is" : `${count} brokers are`} available${cordoned}`;
+  if (replicationFactor !== undefined && replicationFactor > count)
+    throw new StartError(`Cannot assign ${replicationFactor} replicas: ${available}.`);
+  if (impossible === undefined) return;
+  const { topic, replicas } = impossible;
   throw new StartError(
-    `Topic ${topic} has ${replicas.length} replicas, but only ${available}: reduce them with --replication-factor ${allowed.length}.`,
+    `Topic ${topic} has ${replicas.length} replicas, but only ${available}: reduce them with --replication-factor ${count}.`,
   );
 }
 

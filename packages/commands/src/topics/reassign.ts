@@ -2,7 +2,9 @@
  * `samsa reassign`: kafka-reassign-partitions.sh. Shows the planned changes, asks for a confirmation, moves the
  * replicas, and shows the progress.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin, TopicPartition } from "@samsa/client";
+import type { ClusterLoad } from "@samsa/metadata/balancing";
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -14,7 +16,10 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { checkTargets } from "../reassignment/check-targets.ts";
 import { watchReassignment } from "../reassignment/copying.ts";
+import { setCordoned } from "../reassignment/cordon.ts";
+import { balancerMoveOf, describeBalancer } from "../reassignment/describe-load.ts";
 import { directoriesOfReplicas, pendingReplicaMoves, type ReplicaDirectory } from "../reassignment/directories.ts";
 import { readReassignment, reassignmentJson } from "../reassignment/kafka-json.ts";
 import {
@@ -39,6 +44,7 @@ interface ReassignOptions extends ClusterOptions, TargetOptions {
   readonly preserveThrottles?: true;
   readonly additional?: true;
   readonly disallowReplicationFactorChange?: true;
+  readonly force?: true;
   readonly yes?: true;
 }
 
@@ -52,6 +58,8 @@ const noReassignment = { partitions: [], directories: [] };
 const nothingToDo = "Nothing to do: the replicas are already assigned like this.";
 const throttlesStay = "samsa reassign verify removes the throttles when the reassignment is complete.";
 const noneInProgress = "No reassignment is in progress.";
+/** How long a broker may take to learn of a completed reassignment. */
+const metadataDelayMsMax = 5000;
 const actions = ["list", "verify", "cancel", "generate", "execute"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
@@ -63,7 +71,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--brokers <ids>", "the target brokers, such as 1,2,3")
     .option("--replication-factor <number>", "the target number of replicas", parseWholeNumber)
     .option("--internal", "with --replication-factor: include internal topics")
-    .option("--balance", "balance replicas and leaders over brokers and racks, with as little copied as possible")
+    .option("--balance", "the balancer's plan: replicas by rack and size, leaders by traffic")
     .option("--remove-broker <id>", "move all replicas away from a broker; may be repeated", ids)
     .option("--reassignment-json-file <file>", "a reassignment in the format of Kafka's tool", path)
     .option("--topics-to-move-json-file <file>", "generate: a file with the topics", path)
@@ -78,6 +86,7 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--preserve-throttles", "verify, cancel: keep the throttles")
     .option("--additional", "start although other reassignments are in progress")
+    .option("--force", "start although a target lacks free space or remote storage")
     .option("--yes", "start without confirmation");
   addClusterOptions(command);
   addOutputOptions(command);
@@ -102,6 +111,7 @@ async function list({ terminal, admin, options }: Run): Promise<void> {
   if (options.topics !== undefined)
     throw new StartError("Specify a change: --brokers, --replication-factor, --balance or --remove-broker.");
   const found = (await admin.partitions.reassignments()).toSorted(byPartition);
+  const balancer = await describeBalancer(admin);
   const ids = (brokers: readonly number[]) => (brokers.length === 0 ? "-" : brokers.join());
   print(terminal, options, found, () =>
     table(found, {
@@ -110,6 +120,7 @@ async function list({ terminal, admin, options }: Run): Promise<void> {
       REPLICAS: ({ replicas }) => ids(replicas),
       ADDING: ({ adding }) => ids(adding),
       REMOVING: ({ removing }) => ids(removing),
+      BALANCER: (each) => balancerMoveOf(balancer, each)?.reason ?? "-",
     }),
   );
   if (found.length === 0) terminal.writeMessage(noneInProgress);
@@ -140,8 +151,9 @@ async function generate({ terminal, admin, options }: Run): Promise<void> {
 async function execute(run: Run): Promise<void> {
   const { terminal, admin, options } = run;
   if (options.reassignmentJsonFile === undefined) throw new StartError("--execute requires --reassignment-json-file.");
-  const { before, changes } = await requestedChanges(admin, options);
+  const { before, changes, load } = await requestedChanges(admin, options);
   await refuseAnother(run);
+  if (options.force !== true) checkTargets(load, changes);
   const directories = replicaDirectoriesOf(options);
   if (changes.length + directories.length === 0) return terminal.writeMessage(nothingToDo);
   if (options.json !== true)
@@ -165,7 +177,7 @@ async function execute(run: Run): Promise<void> {
 
 async function reassign(run: Run): Promise<void> {
   const { terminal, admin, options } = run;
-  const { changes: requested, withoutLeader } = await requestedChanges(admin, options);
+  const { changes: requested, withoutLeader, load } = await requestedChanges(admin, options);
   await refuseAnother(run);
   const directories = replicaDirectoriesOf(options);
   const changes = requested.filter(({ before }) => !withoutLeader.has(partitionName(before)));
@@ -174,12 +186,14 @@ async function reassign(run: Run): Promise<void> {
       terminal.writeError(
         `${partitionName(before)} has no leader, so it cannot be copied from ${before.replicas.join()}.`,
       );
+  if (options.force !== true) checkTargets(load, changes);
   if (requested.length + directories.length === 0) terminal.writeMessage(nothingToDo);
   if (options.json === true) terminal.write(`${reassignmentJson(changes.map(({ after }) => after))}\n`);
   else if (changes.length > 0) await showChanges(terminal, admin, changes);
   if (changes.length + directories.length === 0) return;
   if (options.yes !== true && !(await promptForConfirmation(terminal, "Start this reassignment?")))
     return terminal.writeMessage("Nothing was changed; --yes starts without confirmation.");
+  await protectFromBalancer(run, load);
   const { begun, withoutThrottle } = await begin(run, changes);
   await moveBetweenDirectories(run, directories);
   const names = new Set(begun.map(partitionName));
@@ -193,6 +207,21 @@ async function reassign(run: Run): Promise<void> {
   // The command does not wait for moves between log directories.
   if (options.replicaAlterLogDirsThrottle !== undefined && directories.length > 0) terminal.writeMessage(throttlesStay);
   await finish(run, inProgress);
+}
+
+/** The balancer would fill an emptied broker again, and may undo a placement on chosen brokers. */
+async function protectFromBalancer({ terminal, admin, options }: Run, { brokers }: ClusterLoad): Promise<void> {
+  if (!(await describeBalancer(admin)).isEnabled) return;
+  const isForAllTopics = (options.topics ?? options.topicsToMoveJsonFile) === undefined;
+  const emptied = isForAllTopics ? (options.removeBroker ?? []) : [];
+  for (const { id } of brokers.filter((each) => emptied.includes(each.id) && each.isOnline && !each.isCordoned)) {
+    await setCordoned(admin, id, true);
+    terminal.writeMessage(
+      `Broker ${id} is cordoned, so that the balancer leaves it empty. To undo that: samsa configs alter broker ${id} --delete-config cordoned.log.dirs`,
+    );
+  }
+  if (emptied.length === 0 && (options.brokers ?? options.removeBroker ?? options.reassignmentJsonFile) !== undefined)
+    terminal.writeMessage("The balancer may move these replicas again, unless samsa.balancer.excluded.topics names their topics.");
 }
 
 async function moveBetweenDirectories(
@@ -211,10 +240,16 @@ function replicaDirectoriesOf({ reassignmentJsonFile: file }: ReassignOptions) {
 
 /**
  * Refuses to start while other reassignments are in progress, because a user who does not know of them would not expect
- * the combined result.
+ * the combined result. The balancer's moves do not count: it gives way.
  */
 async function refuseAnother({ admin, options }: Run): Promise<void> {
-  if (options.additional !== true && (await admin.partitions.reassignments()).length > 0)
+  if (options.additional === true) return;
+  // In this order: the balancer stores a batch before it starts the moves.
+  const inProgress = await admin.partitions.reassignments();
+  const balancer = await describeBalancer(admin);
+  const others = inProgress.filter((each) => balancerMoveOf(balancer, each) === undefined).map(partitionName);
+  // The balancer may have finished a batch in between.
+  if (others.length > 0 && (await admin.partitions.reassignments()).some((each) => others.includes(partitionName(each))))
     throw new StartError(
       "Other reassignments are in progress (samsa reassign list); use --additional to start this one as well.",
     );
@@ -241,8 +276,7 @@ async function begin({ terminal, admin, options }: Run, changes: readonly Partit
  * whose reassignment was cancelled.
  */
 async function finish({ terminal, admin, options }: Run, changes: readonly PartitionChange[]): Promise<void> {
-  const topics = await admin.topics.list();
-  const now = new Map(topics.flatMap(partitionsOf).map((each) => [partitionName(each), each.replicas.join()]));
+  const now = await replicasAfter(admin, changes);
   const done = changes.filter(({ after }) => now.get(partitionName(after)) === after.replicas.join());
   for (const { after } of changes)
     if (now.get(partitionName(after)) !== after.replicas.join())
@@ -252,6 +286,16 @@ async function finish({ terminal, admin, options }: Run, changes: readonly Parti
   if (done.length === 0) return;
   successfulOutcomes(terminal, await admin.partitions.electLeaders(done.map(({ after }) => after)));
   if (options.json !== true) terminal.write(`Reassigned ${counted(done.length, "partition")}.\n`);
+}
+
+/** Retries while the replicas are not the planned ones, because the metadata of the responding broker may lag. */
+async function replicasAfter(admin: Admin, changes: readonly PartitionChange[]): Promise<Map<string, string>> {
+  for (const deadlineMs = performance.now() + metadataDelayMsMax; ; await sleep(100)) {
+    const topics = await admin.topics.list();
+    const now = new Map(topics.flatMap(partitionsOf).map((each) => [partitionName(each), each.replicas.join()]));
+    const isDone = changes.every(({ after }) => now.get(partitionName(after)) === after.replicas.join());
+    if (isDone || performance.now() > deadlineMs) return now;
+  }
 }
 
 async function verify({ terminal, admin, options }: Run): Promise<void> {

@@ -16,6 +16,11 @@ export function fenceRecords(state: ControlState, broker: BrokerRegistration): M
   ];
 }
 
+/** Changes nothing, but every broker sees it. Apache Kafka's nodes ignore it. */
+export function unchangedRegistrationRecord(broker: BrokerRegistration): MetadataRecord {
+  return registrationRecord(broker, 0, {});
+}
+
 /**
  * `offlineDirectories`: reported by the same heartbeat, so not in the image yet. The broker's replicas in them cannot
  * become leaders.

@@ -130,6 +130,20 @@ export class BrokerHeartbeats {
     );
   }
 
+  /** Whether the broker has a session, but neither it nor a new incarnation has had contact after that time. */
+  isSilentSince(brokerId: number, sinceMs: number): boolean {
+    const broker = this.#brokers.get(brokerId);
+    return broker?.fenced === false && broker.lastContactMs <= sinceMs && broker.backSinceMs === undefined;
+  }
+
+  /** Whether every other broker has sent a heartbeat after that time, or was fenced more than a session before. */
+  hasFailedAlone(brokerId: number, sinceMs: number): boolean {
+    return [...this.#brokers.values()].every(
+      ({ id, fenced, lastContactMs }) =>
+        id === brokerId || (fenced ? lastContactMs + this.#sessionTimeoutMs < sinceMs : lastContactMs > sinceMs),
+    );
+  }
+
   inControlledShutdown(brokerId: number): boolean {
     return this.#brokers.get(brokerId)?.controlledShutdownOffset !== undefined;
   }

@@ -4,6 +4,7 @@
  */
 import { BrokerConfig, type BrokerConfigLayers, dynamicOnlyKeys } from "./broker-config.ts";
 import { brokerConfigError } from "./broker-config-check.ts";
+import { balancerValueError, isBalancerKey } from "./keys/balancer-keys.ts";
 import { configDefinition } from "./keys/config-definition.ts";
 import { invalidValue } from "./keys/config-value.ts";
 import { listenerKey } from "./synonyms.ts";
@@ -99,7 +100,9 @@ export function dynamicKeysError(changed: ReadonlyMap<string, string>, level: Dy
     listed(
       "These security configs can be dynamically updated only per-listener using the listener prefix",
       names.filter((name) => listenerOnlyKeys.has(name)),
-    );
+    ) ??
+    listed("These configs apply to the whole cluster, not to one broker", level === "per-broker" ? names.filter(isBalancerKey) : []) ??
+    Array.from(changed, ([name, text]) => balancerValueError(name, text)).find((each) => each !== undefined);
   if (error !== undefined) return error;
   for (const [name, text] of changed) {
     const key = definition.get(listenerKey(name) ?? name);

@@ -30,7 +30,6 @@ import { registrationChange } from "../image/cluster-image.ts";
 import { emptyConfigurations } from "../image/configurations-image.ts";
 import { MetadataDelta } from "../image/metadata-delta.ts";
 import type { MetadataImage } from "../image/metadata-image.ts";
-import { leaderRecoveryState } from "../image/partition-image.ts";
 import { LogReplay } from "../loading/log-replay.ts";
 import { staleBrokerEpoch } from "../operation/broker-epoch.ts";
 import {
@@ -49,6 +48,7 @@ import { expiredTokenRecords } from "../tokens/change-delegation-token.ts";
 import { tokenSecretKey } from "../tokens/token-hmac.ts";
 import { activationRecords } from "./activation.ts";
 import { type ControllerRequests, controllerApis, controllerRequests } from "./controller-apis.ts";
+import { fenceIfKilled, isUncleanElection } from "./early-fencing.ts";
 import { PeriodicTask } from "./periodic-task.ts";
 
 /** The most responses that may wait for a commit at the same time. */
@@ -60,6 +60,8 @@ export interface ControllerOptions {
   readonly logger: Logger;
   readonly raft: RaftClient<MetadataRecord>;
   readonly config: ControllerConfig;
+  /** Resolves with whether the node's ports refuse connections. Without it, no broker is fenced early. */
+  readonly refusesConnections?: (nodeId: number) => Promise<boolean>;
 }
 
 interface Waiter {
@@ -104,6 +106,8 @@ export class Controller implements RaftListener<MetadataRecord> {
   /** Broker id → offset of its committed registration. */
   readonly #registrationOffsets = new Map<number, number>();
   #leadership: Leadership | undefined;
+  /** The last known leader of the metadata log. */
+  #lastLeaderId = -1;
   /** Unclean leader elections since startup. */
   uncleanElections = 0;
 
@@ -184,7 +188,23 @@ export class Controller implements RaftListener<MetadataRecord> {
     const leads = leader.leaderId === this.#options.raft.nodeId;
     // Raft gives up the leadership when a majority is silent, even without a new leader.
     if (this.#leadership !== undefined && (!leads || this.#leadership.epoch !== leader.epoch)) this.#resign();
-    if (leads && this.#leadership === undefined) this.#activate(leader.epoch);
+    if (leads && this.#leadership === undefined) {
+      this.#activate(leader.epoch);
+      // The broker on the previous leader's node sent its heartbeats without a connection.
+      this.brokerConnectionClosed(this.#lastLeaderId);
+    }
+    if (leader.leaderId >= 0) this.#lastLeaderId = leader.leaderId;
+  }
+
+  /** Fences the broker before its session expires if its process has ended. */
+  brokerConnectionClosed(brokerId: number): void {
+    const { clock, raft, refusesConnections } = this.#options;
+    const leadership = this.#leadership;
+    if (leadership === undefined || refusesConnections === undefined) return;
+    if (brokerId === raft.nodeId || !leadership.heartbeats.hasSession(brokerId)) return;
+    const state = () => (this.#leadership === leadership ? this.#state(leadership) : undefined);
+    const append = (records: readonly MetadataRecord[]) => this.#tryAppend(leadership, records, true) === undefined;
+    void fenceIfKilled({ clock, logger: this.#logger, state, append, refusesConnections }, brokerId);
   }
 
   beginShutdown(): void {
@@ -389,10 +409,6 @@ export class Controller implements RaftListener<MetadataRecord> {
 
 /** The batch size for divisible records: a broker can be in more in-sync sets than fit into one batch. */
 const recordsPerBatchMax = 10_000;
-
-function isUncleanElection({ type, message }: MetadataRecord): boolean {
-  return type === "PartitionChangeRecord" && message.leaderRecoveryState === leaderRecoveryState.recovering;
-}
 
 /** A partition without a leader may be waiting for this setting. */
 function allowsUncleanElection({ type, message }: MetadataRecord): boolean {

@@ -5,6 +5,7 @@ import { leaderRecoveryState, type PartitionImage, partitionRecord } from "../im
 import type { ApiError, ControlState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { defaultDirectory, isLiveBroker } from "./broker-availability.ts";
+import { machineOf } from "./machine.ts";
 import { placeReplicas, type UsableBroker } from "./replica-placement.ts";
 
 /** The replicas of each new partition, or the error if they cannot be placed. */
@@ -33,9 +34,9 @@ export function defaultReplicationFactor(state: ControlState): number {
 
 /** Brokers that are not shutting down and have a directory for new replicas. */
 function usableBrokers(state: ControlState): UsableBroker[] {
-  return [...state.image.cluster.brokers.values()].filter(
-    (broker) => !state.heartbeats.inControlledShutdown(broker.id) && takesReplicas(broker),
-  );
+  return [...state.image.cluster.brokers.values()]
+    .filter((broker) => !state.heartbeats.inControlledShutdown(broker.id) && takesReplicas(broker))
+    .map(({ id, rack, fenced, endPoints }) => ({ id, rack, fenced, machine: machineOf(endPoints) }));
 }
 
 /** Whether at least one directory is not cordoned (KIP-1066). Manual assignments ignore this. */

@@ -61,3 +61,16 @@ test("an impossible replica placement is rejected with Kafka's message", () => {
     "The target replication factor of 2 cannot be reached because only 1 broker(s) are registered or some brokers have all their log directories cordoned.",
   );
 });
+
+test("replicas are placed on different machines while there are enough, and on all brokers of a large one", () => {
+  const machines = ["small", "other", "large", "large", "large", "large"];
+  const cluster = machines.map((machine, id) => ({ id, rack: null, fenced: false, machine }));
+  for (const replicationFactor of [2, 3, 4]) {
+    const { replicas = [] } = placeReplicas(cluster, { partitions: 24, replicationFactor }, seededRandom(1));
+    for (const each of replicas) {
+      assert.strictEqual(new Set(each).size, replicationFactor);
+      assert.strictEqual(new Set(each.map((id) => machines[id])).size, Math.min(3, replicationFactor));
+    }
+    assert.strictEqual(new Set(replicas.flat()).size, machines.length);
+  }
+});

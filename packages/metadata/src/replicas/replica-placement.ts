@@ -1,7 +1,8 @@
 /**
  * Places the replicas of new partitions: striped over racks and, within a rack, over brokers, from random starting
  * points, with leaders on unfenced brokers only. After as many partitions as there are unfenced brokers, the order is
- * shuffled, so that leaders do not always have the same followers.
+ * shuffled, so that leaders do not always have the same followers. Unlike in Kafka, followers then leave a machine that
+ * has several replicas of their partition.
  *
  * Invariants: the replicas of one partition are on different brokers; the first is not fenced; each partition starts
  * one rack and one broker further.
@@ -13,6 +14,8 @@ export interface UsableBroker {
   readonly id: number;
   readonly rack: string | null;
   readonly fenced: boolean;
+  /** See `machineOf`. */
+  readonly machine?: string;
 }
 
 export type PlacementResult =
@@ -42,7 +45,27 @@ export function placeReplicas(
     };
   }
   const racks = new Racks(brokers, random);
-  return { replicas: Array.from({ length: requested.partitions }, () => racks.place(requested.replicationFactor)) };
+  const striped = Array.from({ length: requested.partitions }, () => racks.place(requested.replicationFactor));
+  const machines = new Set(brokers.map(({ machine }) => machine)).size;
+  const isShared = machines > 1 && machines < brokers.length;
+  return { replicas: isShared ? striped.map((replicas) => spreadOverMachines(brokers, replicas, random)) : striped };
+}
+
+/** Replaces a follower by an unfenced broker on a machine with fewer replicas, unless its rack has more. */
+function spreadOverMachines(brokers: readonly UsableBroker[], replicas: readonly number[], random: Random): number[] {
+  const placed = replicas.flatMap((id) => brokers.find((broker) => broker.id === id) ?? []);
+  for (const [index, replica] of [...placed.entries()].slice(1).reverse()) {
+    const sharing = (broker: UsableBroker, key: "machine" | "rack") =>
+      placed.filter((other) => other !== replica && other[key] === broker[key]).length;
+    const allowed = brokers.filter(
+      (broker) => !broker.fenced && !placed.includes(broker) && sharing(broker, "rack") <= sharing(replica, "rack"),
+    );
+    const fewest = Math.min(...allowed.map((broker) => sharing(broker, "machine")));
+    if (fewest >= sharing(replica, "machine")) continue;
+    const best = allowed.filter((broker) => sharing(broker, "machine") === fewest);
+    placed[index] = best[random.integer(best.length)] ?? replica;
+  }
+  return placed.map(({ id }) => id);
 }
 
 /** Returns brokers in turn; each round (one partition) starts one further. */

@@ -153,6 +153,21 @@ export function stepEpochEnded(
   });
 }
 
+/** The time for the other followers to notice a killed leader, and for each voter's election before the next one's. */
+const refusedLeaderStepMs = 100;
+
+/**
+ * Shortens the fetch timeout, for each voter to another time. If the leader is alive for the others, they refuse the
+ * pre-vote.
+ */
+export function stepLeaderRefused(state: RaftState, epoch: number, { monotonicMs }: StepContext): Step {
+  const { role, history, local } = state;
+  if (role.name !== "follower" || state.epoch !== epoch) return unchangedStep(state);
+  const before = lastVoters(history).filter(({ key }) => key.id !== role.leaderId && key.id < local.key.id);
+  const deadlineMs = Math.min(role.deadlineMs, monotonicMs + (before.length + 1) * refusedLeaderStepMs);
+  return unchangedStep({ ...state, role: { ...role, hasFetched: false, deadlineMs } });
+}
+
 export function withControlRecords(history: ControlHistory, loaded: readonly LoadedControlRecord[]): ControlHistory {
   return loaded.reduce((before, { offset, record }) => {
     if (record.type === "voters") return withVoters(before, offset, record.voters);

@@ -166,6 +166,8 @@ export type Input =
       readonly leaderId: number;
       readonly leaderEndpoint: Endpoint | undefined;
     }
+  /** The port of the leader of this epoch refuses connections, so its process has probably ended. */
+  | { readonly type: "leaderRefused"; readonly epoch: number }
   /** The leader has resigned; the first of the successors should start an election at once. */
   | {
       readonly type: "epochEnded";

@@ -33,6 +33,7 @@ import {
   isLocalVoter,
   stepEpochEnded,
   stepNewerEpoch,
+  stepLeaderRefused,
   stepWithPersistedElection,
   transitionTo,
   voterEndpoint,
@@ -90,6 +91,8 @@ export function step(state: RaftState, input: Input, moment: StepContext): Step 
       return stepNewerEpoch(state, input, moment);
     case "epochEnded":
       return stepEpochEnded(state, input, moment);
+    case "leaderRefused":
+      return stepLeaderRefused(state, input.epoch, moment);
     case "replicaFetched":
       return stepReplicaFetched(state, input.key, input.offset, moment);
     case "replicaFetchedSnapshot":

@@ -38,6 +38,8 @@ export interface PeerRequestsOptions {
   readonly retryBackoffMs: number;
   /** Whether this replica adds itself to the voters. */
   readonly joins: boolean;
+  /** Whether it replaces a voter with its id and another directory, even without `joins`. */
+  readonly regainsVote: boolean;
 }
 
 /** A request that should be sent in the current state. */
@@ -61,6 +63,8 @@ export class PeerRequests {
   #slots = new Map<string, Slot>();
   #timer: Timer | undefined;
   #isClosed = false;
+  /** This replica may have removed the voter of its previous disk, and is not a voter yet. */
+  #isReplacingVoter = false;
   /** The last error by request. Each error is logged once, though the request is retried. */
   readonly #refused = new Map<string, number>();
 
@@ -239,12 +243,13 @@ export class PeerRequests {
         const stateAtRequest = replica.state;
         const { download } = following;
         if (download === undefined) {
-          const response = await network.call(
-            leader,
-            "fetches",
-            fetchApi,
-            fetchMessage(stateAtRequest, replica.clusterId),
-          );
+          const response = await network
+            .call(leader, "fetches", fetchApi, fetchMessage(stateAtRequest, replica.clusterId))
+            .catch(async (error: unknown) => {
+              const refused = { type: "leaderRefused", epoch: state.epoch } as const;
+              if (network.isRefusal?.(error)) await replica.inTurn(() => replica.apply(refused));
+              throw error;
+            });
           return replica.inTurn(() => following.take(response, stateAtRequest));
         }
         const partition = {
@@ -292,13 +297,22 @@ export class PeerRequests {
    * voter is removed first: its disk was replaced.
    */
   #join({ local, history, epoch, highWatermark, endOffset, timings }: RaftState, leader: Address): PendingRequest[] {
-    const { replica, network, joins } = this.#options;
+    const { replica, network, joins, regainsVote } = this.#options;
     const voters = lastVoters(history);
-    const hasCaughtUp = highWatermark !== undefined && endOffset >= highWatermark;
-    if (!joins || lastKraftVersion(history) === 0 || !hasCaughtUp || isVoter(voters, local.key)) return [];
-    const { clusterId } = replica;
+    if (isVoter(voters, local.key)) {
+      if (this.#isReplacingVoter) replica.world.logger.info("This controller has a new disk, and is a voter again");
+      this.#isReplacingVoter = false;
+      return [];
+    }
     const old = voters.find(({ key }) => key.id === local.key.id)?.key;
+    const mayJoin = joins || this.#isReplacingVoter || (regainsVote && old !== undefined);
+    const hasCaughtUp = highWatermark !== undefined && endOffset >= highWatermark;
+    if (!mayJoin || lastKraftVersion(history) === 0 || !hasCaughtUp) return [];
+    const { clusterId } = replica;
     const send = async (): Promise<boolean> => {
+      // Set before the request, because its response may be lost.
+      const wasReplacing = this.#isReplacingVoter;
+      this.#isReplacingVoter ||= old !== undefined;
       const { errorCode: error } =
         old === undefined
           ? await network.call(leader, "votes", addVoterApi, {
@@ -314,6 +328,9 @@ export class PeerRequests {
               voterId: old.id,
               voterDirectoryId: old.directoryId,
             });
+      // An operator has removed the old voter, in a part of the log that this replica has not read yet.
+      if (error === errorCode.VOTER_NOT_FOUND) this.#isReplacingVoter = wasReplacing;
+      if (error === errorCode.CLUSTER_AUTHORIZATION_FAILED) this.#isAccepted("change of voters", local.key, error);
       return error === errorCode.NONE;
     };
     return [{ slot: `join ${epoch} ${old?.directoryId}`, send, pauseMs: timings.fetchTimeoutMs }];

@@ -38,7 +38,7 @@ export class QuorumMember implements QuorumRequests {
 
   constructor(options: QuorumMemberOptions) {
     const { replica, quorum } = options;
-    const { network, bootstrapServers, timings, joins = false } = quorum;
+    const { network, bootstrapServers, timings, joins = false, regainsVote = false } = quorum;
     this.#replica = replica;
     this.#voting = new VoteHandler(replica);
     this.#fetches = new FetchService(replica);
@@ -52,6 +52,7 @@ export class QuorumMember implements QuorumRequests {
       bootstrapServers,
       retryBackoffMs,
       joins,
+      regainsVote,
     });
   }
 

@@ -20,6 +20,8 @@ export interface QuorumNetwork {
     api: QuorumApi<Request, Response>,
     message: Encodable<Request>,
   ): Promise<Response>;
+  /** Whether `call` has rejected because the port refused the connection. */
+  isRefusal?(error: unknown): boolean;
 }
 
 /** For a replica without peers. */

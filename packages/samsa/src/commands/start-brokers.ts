@@ -1,11 +1,11 @@
 /**
  * `samsa start --brokers 3`: several nodes of one cluster on this machine, each in its own process, until a signal
- * stops them all.
+ * stops them all. With `--join` they join a running cluster.
  */
 
 import { dirname, join, resolve } from "node:path";
 import { commandPrefix, StartError } from "@samsa/commands/calling";
-import { createRealWorld, type Logger } from "@samsa/env";
+import { createRealWorld, type Logger, type World } from "@samsa/env";
 import { addressKeys, flagsOf, type RequestedServers, serverTable, tablesLocationKey } from "@samsa/servers";
 import { startNodeProcess } from "@samsa/servers/node-process";
 import { stopOnSignals } from "@samsa/servers/stop-on-signals";
@@ -15,20 +15,77 @@ import { commonSettingsOf, defaultCommonSettings } from "../local-cluster/common
 import { rejectPerNodeKeys } from "../local-cluster/node-settings.ts";
 import { openCluster } from "../local-cluster/open-cluster.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
+import { joinBrokers } from "../start/join-brokers.ts";
+import { finishJoining, type JoinRequest } from "../start/join-cluster.ts";
 import type { StartOptions } from "./start.ts";
+import { joinRequestOf } from "./start-join.ts";
 
 const defaultDirectory = "data";
-const firstNode = 1;
 
 /** Beside the configuration file, whose own log directory may belong to a single node. */
 function directoryFor(file: string | undefined): string {
   return file === undefined ? defaultDirectory : join(dirname(file), "cluster");
 }
 
+type BrokersOptions = StartOptions & { readonly brokers: number };
+
+interface PreparedNodes {
+  /** The configuration file of each node by its id. */
+  readonly files: ReadonlyMap<number, string>;
+  /** The overrides that are not in the files. */
+  readonly overrides: readonly (readonly [key: string, value: string])[];
+  readonly tablesLocation: string | undefined;
+  allReady(): void;
+}
+
+async function prepareOwnCluster(
+  world: World,
+  file: string | undefined,
+  options: BrokersOptions,
+  request: RequestedServers,
+): Promise<PreparedNodes> {
+  const all = parseOverrides(options.override ?? []);
+  const directory = all.findLast(([key]) => key === "log.dirs" || key === "log.dir")?.[1] ?? directoryFor(file);
+  const overrides = all.filter(([key]) => key !== "log.dirs" && key !== "log.dir");
+  rejectPerNodeKeys(overrides);
+  const common = file === undefined ? defaultCommonSettings : await commonSettingsOf(file);
+  const requested = { brokers: options.brokers, port: options.port, overrides, common };
+  const { cluster, nodes, added } = await openCluster(world, directory, requested);
+  const bootstrap = nodes.map(({ id }) => `${localHost}:${brokerPort(cluster.port, id)}`).join();
+  const defaultLocation =
+    file === undefined ? "tables" : request.names.includes("all") ? join(dirname(file), "tables") : undefined;
+  return {
+    files: new Map(nodes.map(({ id, configFile }) => [id, configFile])),
+    overrides,
+    tablesLocation:
+      new Map(overrides).get(tablesLocationKey) ?? (common.settings.has(tablesLocationKey) ? undefined : defaultLocation),
+    allReady() {
+      world.logger.info("All nodes are ready", { "bootstrap.servers": bootstrap, data: resolve(directory) });
+      if (added.length === 0) return;
+      const command = `${commandPrefix()} reassign --balance --bootstrap-server ${bootstrap}`;
+      world.logger.info(`New nodes have no partitions yet (${added.join(", ")}). To move some to them now: ${command}`);
+    },
+  };
+}
+
+async function prepareJoiningNodes(world: World, joining: JoinRequest, count: number): Promise<PreparedNodes> {
+  const files = await joinBrokers(world, joining, count);
+  const [firstFile] = files.values();
+  return {
+    files,
+    overrides: joining.overrides.filter(([key]) => key !== "log.dirs" && !key.endsWith("listeners")),
+    tablesLocation: new Map(joining.overrides).get(tablesLocationKey),
+    allReady() {
+      world.logger.info("All nodes are ready", { ids: [...files.keys()] });
+      void finishJoining(world, joining, joining.isController ? firstFile : undefined);
+    },
+  };
+}
+
 /** Resolves with the exit code. Throws `StartError`. */
 export async function runBrokers(
   file: string | undefined,
-  options: StartOptions & { readonly brokers: number },
+  options: BrokersOptions,
   request: RequestedServers,
   logger: Logger,
 ): Promise<number> {
@@ -36,22 +93,14 @@ export async function runBrokers(
     throw new StartError(
       "--brokers cannot be combined with --from-environment: use a configuration file or --override.",
     );
-  const all = parseOverrides(options.override ?? []);
-  const directory = all.findLast(([key]) => key === "log.dirs" || key === "log.dir")?.[1] ?? directoryFor(file);
-  const overrides = all.filter(([key]) => key !== "log.dirs" && key !== "log.dir");
-  rejectPerNodeKeys(overrides);
   const world = createRealWorld({ logger });
-  const common = file === undefined ? defaultCommonSettings : await commonSettingsOf(file);
-  const requested = { brokers: options.brokers, port: options.port, overrides, common };
-  const { cluster, nodes, added } = await openCluster(world, directory, requested);
-  const bootstrap = nodes.map(({ id }) => `${localHost}:${brokerPort(cluster.port, id)}`).join();
-  const files = new Map(nodes.map(({ id, configFile }) => [id, configFile]));
+  const { files, overrides, tablesLocation, allReady } =
+    options.join === undefined
+      ? await prepareOwnCluster(world, file, options, request)
+      : await prepareJoiningNodes(world, joinRequestOf(file, { ...options, join: options.join }), options.brokers);
+  const [firstNode] = files.keys();
   const given = overrides.flatMap(([key, value]) => ["--override", `${key}=${value}`]);
   const audit = options.auditLevel === undefined ? [] : ["--audit-level", options.auditLevel];
-  const defaultLocation =
-    file === undefined ? "tables" : request.names.includes("all") ? join(dirname(file), "tables") : undefined;
-  const tablesLocation =
-    new Map(overrides).get(tablesLocationKey) ?? (common.settings.has(tablesLocationKey) ? undefined : defaultLocation);
   const supervisor = new Supervisor({
     clock: world.clock,
     logger,
@@ -61,19 +110,14 @@ export async function runBrokers(
       const args = [
         files.get(id) ?? "",
         ...given,
-        ...serverArgs(id, request, tablesLocation),
+        ...serverArgs(id === firstNode, request, tablesLocation),
         "--log-level",
         options.logLevel,
         ...audit,
       ];
       return startNodeProcess(id, args, options.logFormat);
     },
-    allReady() {
-      logger.info("All nodes are ready", { "bootstrap.servers": bootstrap, data: resolve(directory) });
-      if (added.length === 0) return;
-      const command = `${commandPrefix()} reassign --balance --bootstrap-server ${bootstrap}`;
-      logger.info(`New nodes have no partitions yet (${added.join(", ")}). To move some to them: ${command}`);
-    },
+    allReady,
   });
   const ended = supervisor.run();
   stopOnSignals(
@@ -88,8 +132,8 @@ export async function runBrokers(
 }
 
 /** Only the first node has servers; they cover the whole cluster. Each node writes the tables whose topics it leads. */
-function serverArgs(id: number, request: RequestedServers, tablesLocation: string | undefined): readonly string[] {
-  const isTablesFlag = id === firstNode && request.names.includes("tables");
+function serverArgs(isFirst: boolean, request: RequestedServers, tablesLocation: string | undefined): readonly string[] {
+  const isTablesFlag = isFirst && request.names.includes("tables");
   const location =
     tablesLocation === undefined || /^\w+:\/\//.test(tablesLocation) ? tablesLocation : resolve(tablesLocation);
   const tables =
@@ -98,6 +142,6 @@ function serverArgs(id: number, request: RequestedServers, tablesLocation: strin
       : isTablesFlag
         ? ["--tables", location]
         : ["--override", `${tablesLocationKey}=${location}`];
-  if (id === firstNode) return [...tables, ...flagsOf(request)];
+  if (isFirst) return [...tables, ...flagsOf(request)];
   return [...tables, ...serverTable.flatMap((server) => ["--override", `${addressKeys(server).port}=-1`])];
 }

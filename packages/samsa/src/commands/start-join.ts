@@ -1,10 +1,9 @@
 /** `samsa start --join HOST:PORT`: turns the options into a join request. */
 
 import { StartError } from "@samsa/commands/calling";
-import { createRealWorld, type Logger } from "@samsa/env";
 import { rejectPerNodeKeys } from "../local-cluster/node-settings.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
-import { joinCluster } from "../start/join-cluster.ts";
+import type { JoinRequest } from "../start/join-cluster.ts";
 import type { StartOptions } from "./start.ts";
 
 const defaultDirectory = "data";
@@ -15,22 +14,21 @@ function directoriesIn(list: string): string[] {
   return directories.filter((directory) => directory !== "");
 }
 
-/** Returns the path of the configuration file that the node starts with. */
-export async function prepareJoinConfig(
+/** Throws `StartError`. */
+export function joinRequestOf(
   file: string | undefined,
   options: StartOptions & { readonly join: string },
-  logger: Logger,
-): Promise<string> {
+): JoinRequest {
   if (file !== undefined || options.fromEnvironment === true)
     throw new StartError("--join creates the node's configuration itself; use --override to change settings.");
   const overrides = parseOverrides(options.override ?? []);
   rejectPerNodeKeys(overrides.filter(([key]) => !key.endsWith("listeners")));
-  return joinCluster(createRealWorld({ logger }), {
+  return {
     bootstrap: options.join,
     commandConfig: options.commandConfig,
     directories: directoriesIn(overrides.findLast(([key]) => key === "log.dirs")?.[1] ?? defaultDirectory),
     isController: options.controller === true,
     port: options.port,
     overrides,
-  });
+  };
 }

@@ -68,8 +68,9 @@ export async function start(file: string | undefined, given: StartOptions): Prom
       return await runBrokers(file, { ...options, brokers }, request, logger);
     }
     if (join === undefined) return await runNode(file, options, run);
-    const { prepareJoinConfig } = await import("./start-join.ts");
-    return await runNode(await prepareJoinConfig(file, { ...options, join }, logger), options, run);
+    const [{ joinRequestOf }, { joinCluster }] = await Promise.all([import("./start-join.ts"), import("../start/join-cluster.ts")]);
+    const joined = await joinCluster(createRealWorld({ logger }), joinRequestOf(file, { ...options, join }));
+    return await runNode(joined, options, run);
   } catch (error) {
     // Programs that parse the JSON log read nothing else. For users, the message on standard error is enough.
     if (given.logFormat === "json") logFailure(logger, error);
@@ -127,8 +128,11 @@ async function runNode(
   // Testcontainers and other programs that start Apache Kafka's image wait for this text.
   if (options.fromEnvironment) logger.info("Kafka Server started: Transitioning from RECOVERY to RUNNING");
   sendReady();
-  if (options.join !== undefined && file !== undefined)
-    void finishJoining(world, { ...options, join: options.join, file });
+  if (options.join !== undefined) {
+    const cluster = { bootstrap: options.join, commandConfig: options.commandConfig };
+    const { finishJoining } = await import("../start/join-cluster.ts");
+    void finishJoining(world, cluster, options.controller === true ? file : undefined);
+  }
   setFlagsForLongRun();
   keepHeapHeadroom();
   // The console's port loads the metrics only for the first scrape, which would measure that work alone.
@@ -160,23 +164,6 @@ async function openWatch(node: Node, servers: NodeServers, config: BrokerConfig,
   } catch (error) {
     if (!Error.isError(error)) throw error;
     logger.warn(`The metrics port ${settings.port} (samsa.metrics.port) cannot be opened: ${error.message}`);
-  }
-}
-
-/** If this fails, the node keeps running. */
-async function finishJoining(
-  world: World,
-  options: StartOptions & { readonly join: string; readonly file: string },
-): Promise<void> {
-  const { joinControllers, logUnreplicatedTopics } = await import("../start/join-cluster.ts");
-  const { join, file } = options;
-  const cluster = { bootstrap: join, commandConfig: options.commandConfig };
-  try {
-    if (options.controller === true) await joinControllers(world, cluster, file);
-    await logUnreplicatedTopics(world, cluster);
-  } catch (error) {
-    if (!isUserFacingError(error)) throw error;
-    world.logger.warn(`Joining the cluster at ${join} is incomplete: ${error.message}`);
   }
 }
 

@@ -5,6 +5,7 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { defaultScrubConfig, type ScrubConfig } from "@samsa/log";
+import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
 import { commonServerKeys, keysOfServer, numberOf, type SettingKey, serverTable } from "@samsa/servers";
 import { type LogLevel, logLevels } from "@samsa/servers/log-lines";
 
@@ -54,6 +55,7 @@ const keys = new Map(numberKeys.map((definition) => [definition.key, definition]
 
 export const nodeKeys: readonly SettingKey[] = [
   ...numberKeys,
+  ...balancerKeys.filter(({ key }) => key === balancerEnableKey).map(({ key }) => ({ key, defaultValue: true, description: "Whether formatting enables [the balancer](../clusters.md#the-balancer) for a new cluster. Afterwards only the cluster-wide setting counts." })),
   { key: auditLevelKey, description: "The minimum level of the audit log; by default that of the node's log." },
 ];
 

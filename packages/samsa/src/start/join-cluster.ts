@@ -3,9 +3,9 @@
  * use. Then the directories are formatted, and the settings are saved next to the data, so that later starts need no
  * running cluster.
  */
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import type { Admin } from "@samsa/client";
-import { commandPrefix, StartError, shellQuote } from "@samsa/commands/calling";
+import { commandPrefix, isUserFacingError, StartError, shellQuote } from "@samsa/commands/calling";
 import { type ClusterOptions, withKafka } from "@samsa/commands/connection";
 import { readProperties } from "@samsa/commands/properties";
 import type { Logger, World } from "@samsa/env";
@@ -34,8 +34,12 @@ export interface JoinRequest {
   /** A free port if undefined. */
   readonly port: number | undefined;
   readonly overrides: readonly (readonly [key: string, value: string])[];
+  /** The ids and ports of the brokers that join together with this one; they may not run yet. */
+  readonly siblings?: { readonly ids: readonly number[]; readonly ports: readonly number[] };
 }
 
+/** The file next to the settings whose existence shows that the node has been a voter. */
+const voterMarkName = ".samsa_voter";
 const firstPort = 9092;
 const defaultFactorKey = "default.replication.factor";
 
@@ -61,8 +65,12 @@ export async function joinCluster(world: World, request: JoinRequest): Promise<s
     settingsToJoin(world, kafka.admin(), { ...request, directories }),
   );
   // The listeners are registered with the cluster, so these overrides must also apply to later starts.
-  for (const [key, value] of request.overrides) if (key.endsWith("listeners")) settings.set(key, value);
-  const { config } = await resolveAndValidate(new Map([...settings, ...request.overrides]));
+  const isKept = (listener: string) =>
+    !request.siblings?.ids.length || !listener.trim().startsWith(`${settings.get("controller.listener.names")}:`);
+  for (const [key, value] of request.overrides)
+    if (key.endsWith("listeners")) settings.set(key, value.split(",").filter(isKept).join());
+  const others = request.overrides.filter(([key]) => !key.endsWith("listeners"));
+  const { config } = await resolveAndValidate(new Map([...settings, ...others]));
   await checkCertificateHost(config);
   const format = { config, clusterId, voters: undefined, ignoreFormatted: false, features: new Map<string, number>() };
   await formatStorage(world, format, (line) => world.logger.debug(line));
@@ -104,8 +112,10 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
   if (clusterId === null || controllers.length === 0)
     throw new StartError(`The cluster at ${request.bootstrap} does not report the addresses of its controllers.`);
   if (request.isController) await refuseFixedVoters(admin);
-  const taken = [...brokers, ...quorum.voters, ...quorum.observers].map(({ id }) => id);
-  const nodeId = Math.max(...taken) + 1;
+  const registered = [...brokers, ...quorum.voters, ...quorum.observers].map(({ id }) => id);
+  // An unregistered broker may still have replicas.
+  const assigned = (await admin.topics.list()).flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas));
+  const nodeId = Math.max(...registered, ...new Set(assigned), ...(request.siblings?.ids ?? [])) + 1;
   const controllerListener = controllers[0]?.name ?? "CONTROLLER";
   const broker = brokers.find(({ isFenced }) => !isFenced)?.id ?? nodeId;
   const overrides = new Map(request.overrides);
@@ -122,7 +132,7 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
     ["controller.quorum.bootstrap.servers", controllers.map(({ address }) => address).join()],
     ["log.dirs", request.directories.join()],
     autoReplicationFactorSetting,
-    ...replicationSettings(brokers.length + 1).filter(([key]) => key !== defaultFactorKey),
+    ...replicationSettings(new Set([...brokers.map(({ id }) => id), ...(request.siblings?.ids ?? []), nodeId]).size).filter(([key]) => key !== defaultFactorKey),
   ]);
   return { clusterId, settings };
 }
@@ -137,13 +147,13 @@ async function refuseFixedVoters(admin: Admin): Promise<void> {
 
 /** If all brokers are on this machine, the node listens on loopback only, otherwise on all addresses. */
 async function listenersFor(
-  { port, isController }: JoinRequest,
+  { port, isController, siblings }: JoinRequest,
   isLocal: boolean,
   names: { readonly listeners: readonly string[]; readonly controllerListener: string },
 ): Promise<string> {
   const host = isLocal ? "127.0.0.1" : "";
   const listeners: string[] = [];
-  let next = port ?? (await freePort(host, firstPort));
+  let next = port ?? (await freePort(host, Math.max(firstPort - 1, ...(siblings?.ports ?? [])) + 1));
   for (const name of [...names.listeners, ...(isController ? [names.controllerListener] : [])]) {
     listeners.push(`${name}://${host}:${next}`);
     next = await freePort(host, next + 1);
@@ -151,25 +161,44 @@ async function listenersFor(
   return listeners.join();
 }
 
-/** `file`: the settings of this node, which must have caught up with the metadata log. */
-export async function joinControllers({ logger }: World, cluster: Connection, file: string): Promise<void> {
+/**
+ * Completes the joining of a running node, and logs a failure. `voterFile`: its settings, if it is to become a voter.
+ */
+export async function finishJoining(world: World, cluster: Connection, voterFile: string | undefined): Promise<void> {
+  try {
+    if (voterFile !== undefined) await joinControllers(world, cluster, voterFile);
+    await logUnreplicatedTopics(world, cluster);
+  } catch (error) {
+    if (!isUserFacingError(error)) throw error;
+    world.logger.warn(`Joining the cluster at ${cluster.bootstrap} is incomplete: ${error.message}`);
+  }
+}
+
+/** A node becomes a voter only once, so that a restart does not undo its removal. */
+async function joinControllers({ logger, files }: World, cluster: Connection, file: string): Promise<void> {
+  const mark = `${dirname(file)}/${voterMarkName}`;
   const voter = await voterFromConfigFile(file);
   await withKafka(connectionOf(cluster), async (kafka) => {
     const admin = kafka.admin();
     if ((await admin.cluster.quorum()).voters.some(({ id }) => id === voter.id)) return;
+    if ((await files.status(mark)) !== undefined)
+      return logger.warn(
+        `This node was removed from the voters. To add it again: ${commandPrefix()} quorum add-controller ${shellQuote(file)} --bootstrap-server ${cluster.bootstrap}`,
+      );
     await admin.cluster.addVoter(voter);
     const { voters } = await admin.cluster.quorum();
     logger.info("This node is now a voter of the controller quorum", { voters: voters.map(({ id }) => id) });
     if (voters.length === 2)
       logger.info("A quorum of two controllers needs both. With a third one it tolerates the failure of one");
   });
+  await files.replace(mark, "");
 }
 
 /**
  * Logs how many topics are on one broker only, and how to add replicas. Topics that were created while there was only
  * one broker stay on it until they are reassigned.
  */
-export async function logUnreplicatedTopics({ logger, random }: World, cluster: Connection): Promise<void> {
+async function logUnreplicatedTopics({ logger, random }: World, cluster: Connection): Promise<void> {
   await withKafka(connectionOf(cluster), async (kafka) => {
     const admin = kafka.admin();
     const [topics, { brokers }] = await Promise.all([admin.topics.list(), admin.cluster.describe()]);

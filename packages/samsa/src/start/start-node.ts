@@ -132,6 +132,8 @@ function settingsOf(
     ["controller.quorum.voters", `${nodeId}@127.0.0.1:0`],
     ["log.dirs", directory],
     ["group.initial.rebalance.delay.ms", "0"],
+    // Tests rely on the replicas that they have assigned.
+    ["samsa.balancer.enable", "false"],
     ...serverTable.map((server) => [addressKeys(server).port, hasPort(server.name) ? "0" : "-1"] as const),
     ...(consolePort === undefined ? [] : [[addressKeys({ name: "console" }).port, String(consolePort)] as const]),
     [metricsKeys.port, String(metricsPort)],

@@ -13,11 +13,17 @@ interface Server {
   readonly port: number;
 }
 
+/** Returns the first of `controller.quorum.bootstrap.servers` that is not this node. */
+export async function otherController(config: BrokerConfig, addressesOf = resolvedAddresses): Promise<Server | undefined> {
+  for (const server of parseBootstrapServers(config.list("controller.quorum.bootstrap.servers")))
+    if (server !== undefined && !(await isOwn(server, config, addressesOf))) return server;
+  return undefined;
+}
+
 /** Throws `StartError` if `controller.quorum.bootstrap.servers` names other nodes. */
 export async function refuseOtherControllers(config: BrokerConfig, addressesOf = resolvedAddresses): Promise<void> {
-  const servers = parseBootstrapServers(config.list("controller.quorum.bootstrap.servers"));
-  for (const server of servers) {
-    if (server === undefined || (await isOwn(server, config, addressesOf))) continue;
+  const server = await otherController(config, addressesOf);
+  if (server !== undefined) {
     throw new StartError(
       `controller.quorum.bootstrap.servers contains ${server.host}:${server.port}, which is not this node, so this controller cannot determine ` +
         "the initial voters. Set controller.quorum.voters on each node, such as 1@host:port,2@host:port (in a container KAFKA_CONTROLLER_QUORUM_VOTERS). " +

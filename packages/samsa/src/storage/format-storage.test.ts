@@ -44,9 +44,10 @@ test("storage format gives each directory an id and bootstrap records, and the m
     for (const path of ["/d1", "/d2"]) {
       const records = await readBootstrapCheckpoint(world, path, metadataRecordSerde);
       assert.deepEqual(
-        records?.map(
-          (record) => record.type === "FeatureLevelRecord" && `${record.message.name}=${record.message.featureLevel}`,
-        ),
+        records?.map(({ type, message }) => {
+          if (type === "ConfigRecord") return `${message.name}=${message.value}`;
+          return type === "FeatureLevelRecord" && `${message.name}=${message.featureLevel}`;
+        }),
         [
           "metadata.version=30",
           "eligible.leader.replicas.version=1",
@@ -54,6 +55,7 @@ test("storage format gives each directory an id and bootstrap records, and the m
           "share.version=1",
           "streams.version=1",
           "transaction.version=2",
+          "samsa.balancer.enable=true",
         ],
       );
     }

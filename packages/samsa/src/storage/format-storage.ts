@@ -9,7 +9,8 @@ import { makeLogDirectory, writeMetaProperties } from "@samsa/log";
 import { defaultBootstrapRecords, type MetadataRecord, metadataRecordSerde, supportedFeatures } from "@samsa/metadata";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { metadataVersionName } from "@samsa/metadata/releases";
-import { randomUuid } from "@samsa/protocol";
+import { balancerEnableKey } from "@samsa/metadata/balancing";
+import { configResourceType, randomUuid } from "@samsa/protocol";
 import { formatMetadataDirectory, type InitialVoter, writeInitialVoters } from "@samsa/raft";
 import { machineNameFor } from "@samsa/servers/machine-name";
 import { controllerEndpoints, metadataLogDirectory } from "../settings/node-config.ts";
@@ -39,7 +40,7 @@ export async function formatStorage(
 ): Promise<void> {
   const { config, clusterId } = request;
   const nodeId = config.number("node.id");
-  const records = [...bootstrapRecords(request.features), ...(request.users ?? [])];
+  const records = [...bootstrapRecords(request.features), ...(request.users ?? []), ...balancerRecords(config)];
   const directories = await findDirectories(world, config);
   checkDirectoriesReadable(directories);
   const formatted = directories.filter(({ properties }) => properties !== undefined);
@@ -114,6 +115,16 @@ function bootstrapRecords(features: ReadonlyMap<string, number>): MetadataRecord
     .filter((record) => record.type !== "FeatureLevelRecord" || record.message.featureLevel > 0);
 }
 
+/** Only the first controller of a cluster uses the bootstrap records, so existing clusters keep their placement. */
+function balancerRecords(config: BrokerConfig): MetadataRecord[] {
+  const text = config.layers.fixed.get(balancerEnableKey)?.trim().toLowerCase() ?? "true";
+  if (text === "false") return [];
+  if (text !== "true")
+    throw new StartError(`Invalid value ${text} for configuration ${balancerEnableKey}: expected true or false`);
+  const message = { resourceType: configResourceType.broker, resourceName: "", name: balancerEnableKey, value: text };
+  return [{ type: "ConfigRecord", version: 0, message }];
+}
+
 function withLevel(record: MetadataRecord, features: ReadonlyMap<string, number>): MetadataRecord {
   if (record.type !== "FeatureLevelRecord") return record;
   const featureLevel = features.get(record.message.name) ?? record.message.featureLevel;
@@ -121,6 +132,7 @@ function withLevel(record: MetadataRecord, features: ReadonlyMap<string, number>
 }
 
 function shownFeature(record: MetadataRecord): string {
+  if (record.type === "ConfigRecord") return `${record.message.name}=${record.message.value}`;
   if (record.type === "UserScramCredentialRecord") return `the user ${record.message.name}`;
   return record.type === "FeatureLevelRecord" ? `${record.message.name}=${record.message.featureLevel}` : record.type;
 }

@@ -11,7 +11,7 @@ import { bootstrapCheckpointName, makeLogDirectory, metadataLogDirectoryName, wr
 import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { metadataLogDirectory } from "../settings/node-config.ts";
-import { refuseOtherControllers } from "./first-quorum.ts";
+import { otherController, refuseOtherControllers } from "./first-quorum.ts";
 import { type FormatOptions, formatRequest } from "./format-request.ts";
 import { formatStorage } from "./format-storage.ts";
 import {
@@ -52,14 +52,14 @@ export async function prepareDirectories(world: World, config: BrokerConfig, opt
   const data = dataDirectories(directories, config);
   checkDirectoriesReadable(metadata);
   if (data.every(({ failure }) => failure !== undefined)) checkDirectoriesReadable(data);
-  const notFormatted = (path: string) =>
-    new StartError(formatHint(path, config, { clusterId, configFile: options.configFile }));
+  const notFormatted = async (path: string) =>
+    new StartError(await formatHint(path, config, { clusterId, configFile: options.configFile }));
   if (clusterId === undefined || metadata.some(({ properties }) => properties === undefined))
-    throw notFormatted(metadataDirectory);
+    throw await notFormatted(metadataDirectory);
   for (const { path } of directories) await refuseStrayMetadata(world, path, metadataDirectory);
   for (const directory of directories) {
     if (directory.properties !== undefined || directory.failure !== undefined) continue;
-    if (!options.formatEmpty) throw notFormatted(directory.path);
+    if (!options.formatEmpty) throw await notFormatted(directory.path);
     await join(world, directory, { clusterId, nodeId: config.number("node.id") });
   }
 }
@@ -150,12 +150,13 @@ async function formatFresh(world: World, config: BrokerConfig, options: PrepareO
 }
 
 /** `clusterId`: that of the other directories, if they are formatted. */
-function formatHint(
+async function formatHint(
   path: string,
   config: BrokerConfig,
   { clusterId, configFile }: { readonly clusterId: string | undefined; readonly configFile: string | undefined },
-): string {
-  const standalone = mayVoteAlone(config) ? " --standalone" : "";
+): Promise<string> {
+  const hasOthers = mayVoteAlone(config) && (await otherController(config)) !== undefined;
+  const standalone = hasOthers ? " --no-initial-controllers" : mayVoteAlone(config) ? " --standalone" : "";
   const file = shellQuote(configFile ?? "server.properties");
   const samsa = commandPrefix();
   const format = `${samsa} storage format --config ${file} --cluster-id`;
@@ -163,6 +164,12 @@ function formatHint(
     return (
       `No meta.properties found in ${path}, while the other log directories belong to the cluster ${clusterId}. Is its disk mounted? ` +
       `If the directory is new, format it first:\n  ${format} ${clusterId} --ignore-formatted${standalone}`
+    );
+  if (hasOthers)
+    return (
+      `No readable meta.properties files found: ${path} is not formatted. If the other controllers have formed the cluster, ` +
+      `format it with the id that samsa cluster shows:\n  ${format} ID${standalone}\n` +
+      "For a new cluster, format all controllers with the same --initial-controllers."
     );
   return (
     `No readable meta.properties files found: ${path} is not formatted. Format it first:\n` +

@@ -16,6 +16,7 @@ import {
   describeGroupConfigs,
   describeTopicConfigs,
 } from "@samsa/metadata/configuration";
+import { isBalancerKey } from "@samsa/metadata/balancing";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
   type DescribeConfigsRequest,
@@ -181,7 +182,11 @@ function brokerConfigs(
   broker: BrokerConfig,
   { nodeId, tablesFolder }: NodeServices["config"],
 ): Described {
-  if (name === "") return { configs: describeClusterWideBrokerConfigs(broker) };
+  const withBalancer = (config: DescribedConfig): DescribedConfig => {
+    const value = isBalancerKey(config.name) ? broker.layers.clusterWide.get(config.name) : undefined;
+    return value === undefined ? config : { ...config, value, isSensitive: false, readOnly: false };
+  };
+  if (name === "") return { configs: describeClusterWideBrokerConfigs(broker).map(withBalancer) };
   if (!brokerIdForm.test(name)) return invalid(`Broker id must be an integer, but it is: ${name}`);
   if (Number(name) !== nodeId) {
     return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`);
@@ -191,5 +196,5 @@ function brokerConfigs(
     config.name === "samsa.tables.location" && tablesFolder !== undefined
       ? { ...config, value: tablesFolder, isSensitive: false }
       : config;
-  return { configs: describeBrokerConfigs(broker).map(withFolder) };
+  return { configs: describeBrokerConfigs(broker).map(withFolder).map(withBalancer) };
 }

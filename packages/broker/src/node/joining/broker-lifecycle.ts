@@ -56,6 +56,7 @@ export class BrokerLifecycle {
   #state: "registering" | "starting" | "running" | "leaving" | "stopped" = "registering";
   #running: Promise<void> | undefined;
   #epoch = -1;
+  #registrations: MetadataImage["cluster"]["brokers"] | undefined;
   /** The next heartbeat is sent without a delay. */
   #isHeartbeatDue = false;
   /** The problem with the last heartbeat; undefined if it succeeded. */
@@ -146,6 +147,16 @@ export class BrokerLifecycle {
 
   /** The state of the log directories has changed, which heartbeats report. */
   directoriesChanged(): void {
+    this.#sendHeartbeatSoon();
+  }
+
+  /** After the change of a registration the controller may wait for a heartbeat: to fence a killed broker early. */
+  metadataChanged({ cluster: { brokers } }: MetadataImage): void {
+    if (brokers !== this.#registrations && this.#isRunning) this.#sendHeartbeatSoon();
+    this.#registrations = brokers;
+  }
+
+  #sendHeartbeatSoon(): void {
     this.#isHeartbeatDue = true;
     if (this.#isRunning) this.#endPause();
   }
@@ -277,6 +288,8 @@ const waitsForSession =
 function problemOf(response: BrokerHeartbeatResponse | undefined): string | undefined {
   if (response === undefined || response.errorCode === errorCode.REQUEST_TIMED_OUT)
     return "A heartbeat timed out after half a session: the controller is unreachable or not elected, or its metadata log is slow";
+  if (response.errorCode === errorCode.STALE_BROKER_EPOCH)
+    return "Heartbeat failed: STALE_BROKER_EPOCH. This broker was removed from the cluster or replaced; stop it";
   if (response.errorCode !== errorCode.NONE) return `Heartbeat failed: ${errorByCode(response.errorCode).name}`;
   return response.isFenced
     ? "The controller has fenced this broker until it has caught up with the metadata"

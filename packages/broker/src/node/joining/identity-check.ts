@@ -14,6 +14,7 @@ import {
   type DescribeClusterResponse,
   describeClusterResponse,
 } from "@samsa/protocol/messages/describe-cluster-response";
+import { isFormattedAsOnlyVoter } from "@samsa/raft";
 import type { Endpoint, NodeConfig } from "../../configuration/node-config.ts";
 import { NodeStartError } from "../../configuration/node-start-error.ts";
 import { type ConnectionSecurity, interNodeConnectionOptions } from "../../other-nodes/connection-options.ts";
@@ -62,6 +63,11 @@ export async function checkControllerIdentity(
     known.push(...cluster.brokers);
   });
   await Promise.all(requested);
+  // Only a controller that has the cluster's metadata knows registered controllers.
+  if (known.length > 0 && (await isFormattedAsOnlyVoter(world, config.metadataLogDirectory)))
+    throw new NodeStartError(
+      `${config.metadataLogDirectory} was formatted with --standalone, but the cluster ${clusterId} already has a controller quorum. Empty the directory, and format it with --no-initial-controllers`,
+    );
   const others = known.filter(({ brokerId }) => brokerId !== nodeId);
   const own = [
     ...quorumVoters.filter((voter) => voter.nodeId === nodeId),

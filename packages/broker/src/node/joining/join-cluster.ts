@@ -5,7 +5,8 @@
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
-import type { RegisteredListener } from "../../configuration/node-config.ts";
+import type { RaftClient } from "@samsa/raft";
+import type { Endpoint, RegisteredListener } from "../../configuration/node-config.ts";
 import { isControllerListener } from "../../configuration/node-config-check.ts";
 import { NodeStartError } from "../../configuration/node-start-error.ts";
 import type { ReplicaDirectories } from "../../partitions/directories/replica-directories.ts";
@@ -30,7 +31,7 @@ export interface ClusterJoinDependencies {
 /** Resolves when this node has an image: there is a leader, and this replica knows what is committed. */
 export async function waitForMetadata(
   { world, options }: NodeStartup,
-  { partitions, watch }: ClusterJoinDependencies,
+  { partitions, watch, raft }: ClusterJoinDependencies & { readonly raft: Pick<RaftClient<unknown>, "voterEndpoints"> },
 ): Promise<void> {
   const { roles, brokerLifecycle, quorumVoters, quorumBootstrapServers } = options.config;
   const isController = roles.includes("controller");
@@ -41,8 +42,13 @@ export async function waitForMetadata(
     isController ? quietWaitMs : brokerLifecycle.initialRegistrationTimeoutMs,
   );
   if (isThere(partitions.visible)) return;
-  const addresses = [...quorumVoters, ...quorumBootstrapServers].map(({ host, port }) => `${host}:${port}`).join(", ");
-  const sentence = `Waiting for an active controller that accepts this node. Configured addresses: ${addresses}`;
+  const shown = ({ host, port }: Endpoint) => `${host}:${port}`;
+  const configured = [...quorumVoters, ...quorumBootstrapServers].map(shown);
+  const stored = raft.voterEndpoints.map(shown);
+  const moved = stored.every((address) => configured.includes(address))
+    ? ""
+    : `. Elections use the addresses in the metadata log: ${stored.join(", ")}. Controllers can change their addresses only one at a time`;
+  const sentence = `Waiting for an active controller that accepts this node. Configured addresses: ${configured.join(", ")}${moved}`;
   if (!isController) throw new NodeStartError(sentence);
   world.logger.warn(`${sentence}. This controller waits until a majority of them is running`);
   await watch.until(partitions.visible, isThere);

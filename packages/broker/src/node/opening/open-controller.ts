@@ -20,6 +20,7 @@ import { type RaftClient, readBootstrapCheckpoint } from "@samsa/raft";
 import { controllerConfig } from "../../configuration/controller-options.ts";
 import { ControllerChannel } from "../../controller-channel/controller-channel.ts";
 import { localQuorumAdministration } from "../../controller-channel/quorum-administration.ts";
+import { refusesConnections } from "../../other-nodes/refused-ports.ts";
 import { MetadataImageWaiter } from "../joining/metadata-image-waiter.ts";
 import type { NodeStartup } from "./node-startup.ts";
 
@@ -38,12 +39,13 @@ export async function openController(
   const { world, options } = startup;
   const { config, clusterId } = options;
   const bootstrap = await readBootstrapCheckpoint(world, config.metadataLogDirectory, metadataRecordSerde);
-  const controller = new Controller({
+  const controller: Controller = new Controller({
     clock: world.clock,
     random: world.random,
     logger: world.logger,
     raft,
     config: controllerConfig(config, { clusterId, bootstrapRecords: bootstrap ?? defaultBootstrapRecords() }),
+    refusesConnections: (nodeId) => refusesConnections(world, config, controller.image.cluster, nodeId),
   });
   const published = new MetadataImageWaiter(world.clock);
   const toWatch: MetadataPublisher = {

@@ -1,0 +1,249 @@
+/**
+ * The balancer: replaces the replicas of lost brokers, and evens out replicas and leaders. It runs on the unfenced Samsa
+ * broker with the lowest id. It starts a batch of a few throttled moves, and plans the next one when they have ended.
+ *
+ * Invariants: it only reassigns partitions and elects preferred leaders; it changes no partition that an operator is
+ * reassigning; a successor needs nothing but the metadata; a single broker has no timer.
+ */
+import { messageOf, type Timer, type World } from "@samsa/env";
+import type { ControllerRequests } from "@samsa/metadata";
+import {
+  type BalancerBatch,
+  type BalancerSettings,
+  balancerBatchKey,
+  balancerSettings,
+  brokersPausingBalancer,
+  isMoveInProgress,
+  type MeasuredLoad,
+  measureLoad,
+  type PartitionMove,
+  type PartitionState,
+  parseBalancerBatch,
+  planBalance,
+} from "@samsa/metadata/balancing";
+import { isTiered } from "@samsa/metadata/configuration";
+import { type MetadataImage, noLeader } from "@samsa/metadata/image";
+import { configResourceType } from "@samsa/protocol";
+import type { NodeConfig } from "../configuration/node-config.ts";
+import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
+import { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
+import { BatchRequests, type Reassignment } from "./batch-requests.ts";
+import { hasBalancer, reportOf } from "./broker-reports.ts";
+import { PartitionHistory } from "./partition-history.ts";
+
+const batchMovesMax = 10;
+/** The pause between rounds while there are moves. */
+const busyIntervalMsMax = 2000;
+/** Balancing waits for this many intervals after a partition has appeared, or a broker has come or gone. */
+const settleIntervals = 5;
+/** A copy without progress for this long is cancelled, and its target gets no other for the same time. */
+const stalledMs = 900_000;
+
+export interface BalancerOptions {
+  readonly config: NodeConfig;
+  readonly controller: ControllerRequests;
+  readonly security: ConnectionSecurity;
+  readonly image: () => MetadataImage;
+}
+
+export class Balancer {
+  readonly #world: World;
+  readonly #nodeId: number;
+  readonly #image: () => MetadataImage;
+  readonly #brokers: InterBrokerClient;
+  readonly #requests: BatchRequests;
+  readonly #history = new PartitionHistory();
+  /** By broker; every node keeps these times, so that a successor does not start from zero. */
+  readonly #offlineSinceMs = new Map<number, number>();
+  readonly #avoidedUntilMs = new Map<number, number>();
+  /** By partition and target: the fewest bytes that a copy has lacked, and since when. */
+  readonly #progress = new Map<string, { readonly missingBytes: number; readonly sinceMs: number }>();
+  #seen: MetadataImage | undefined;
+  #onlineIds = "";
+  #brokersChangedMs = 0;
+  #next: { readonly timer: Timer; readonly delayMs: number } | undefined;
+  #isInRound = false;
+  #isClosed = false;
+  /** Each problem is logged once. */
+  #problem: string | undefined;
+
+  constructor(world: World, { config, controller, security, image }: BalancerOptions) {
+    this.#world = { ...world, logger: world.logger.child("Balancer") };
+    this.#nodeId = config.nodeId;
+    this.#image = image;
+    this.#brokers = new InterBrokerClient(world, config, { subject: "balancer", image, security });
+    this.#requests = new BatchRequests(controller, image);
+  }
+
+  /** Called for each image that has become visible. */
+  update(image: MetadataImage): void {
+    if (image.cluster === this.#seen?.cluster && image.configurations === this.#seen.configurations) return;
+    this.#seen = image;
+    this.#brokers.metadataChanged();
+    const nowMs = this.#world.clock.monotonicMs();
+    for (const { id, fenced } of image.cluster.brokers.values()) {
+      if (!fenced) this.#offlineSinceMs.delete(id);
+      else if (!this.#offlineSinceMs.has(id)) this.#offlineSinceMs.set(id, nowMs);
+    }
+    const onlineIds = image.cluster.aliveBrokers().map(({ id }) => id);
+    if (onlineIds.join() !== this.#onlineIds) this.#brokersChangedMs = nowMs;
+    this.#onlineIds = onlineIds.join();
+    this.#schedule(this.#settings.intervalMs);
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    this.#next?.timer.cancel();
+    return this.#brokers.close();
+  }
+
+  get #clusterWide(): ReadonlyMap<string, string> {
+    return this.#image().configurations.properties(configResourceType.broker, "");
+  }
+
+  get #settings(): BalancerSettings {
+    return balancerSettings(this.#clusterWide);
+  }
+
+  /** Keeps a timer that is set, unless its delay is longer. */
+  #schedule(delayMs: number): void {
+    if (this.#isClosed || this.#isInRound || (this.#next !== undefined && this.#next.delayMs <= delayMs)) return;
+    const hasWork = this.#settings.isEnabled && this.#image().cluster.brokers.size > 1;
+    if (!hasWork && !this.#clusterWide.has(balancerBatchKey)) return;
+    this.#next?.timer.cancel();
+    this.#next = { delayMs, timer: this.#world.clock.setTimer(delayMs, () => void this.#run(), { background: true }) };
+  }
+
+  async #run(): Promise<void> {
+    this.#next = undefined;
+    this.#isInRound = true;
+    const isBusy = await this.#round().catch((error: unknown) => {
+      if (!this.#isClosed) this.#logProblem(`The balancer will retry: ${messageOf(error)}`);
+      return false;
+    });
+    this.#isInRound = false;
+    this.#schedule(Math.min(this.#settings.intervalMs, isBusy ? busyIntervalMsMax : Number.POSITIVE_INFINITY));
+  }
+
+  /** Resolves with whether the next round should follow soon. */
+  async #round(): Promise<boolean> {
+    if (!(await this.#isInCharge())) {
+      this.#history.clear();
+      this.#progress.clear();
+      return false;
+    }
+    const registered = [...this.#image().cluster.brokers.values()];
+    const reports = await Promise.all(registered.map((broker) => reportOf(this.#brokers, broker)));
+    const reassignments = await this.#requests.reassignments();
+    if (this.#isClosed) return false;
+    const measured = measureLoad(reports, this.#partitionStates(reassignments));
+    const settleMs = settleIntervals * this.#settings.intervalMs;
+    const partitions = this.#history.add(measured.partitions, this.#world.clock.monotonicMs(), settleMs);
+    const load = { ...measured, partitions };
+    const batch = this.#clusterWide.get(balancerBatchKey);
+    if (batch === undefined) return this.#settings.isEnabled && this.#startBatch(load, reassignments.size > 0);
+    await this.#supervise(parseBalancerBatch(batch), load, reassignments);
+    return true;
+  }
+
+  async #isInCharge(): Promise<boolean> {
+    const online = this.#image().cluster.aliveBrokers();
+    if (!online.some(({ id, inControlledShutdown }) => id === this.#nodeId && !inControlledShutdown)) return false;
+    for (const { id } of online) if (id < this.#nodeId && (await hasBalancer(this.#brokers, id))) return false;
+    return true;
+  }
+
+  #partitionStates(reassignments: ReadonlyMap<string, Reassignment>): PartitionState[] {
+    const { topics, configurations } = this.#image();
+    const { excludedTopics } = this.#settings;
+    return [...topics.byName.values()].flatMap(({ name: topic, partitions }) => {
+      const overrides = configurations.properties(configResourceType.topic, topic);
+      const isExcluded = excludedTopics.includes(topic) || (overrides.get("samsa.restore.unfinished") ?? "") !== "";
+      return Array.from(partitions, ([partition, { replicas, isr, leader, addingReplicas, removingReplicas }]) => {
+        const isMoving = reassignments.has(`${topic}-${partition}`) || addingReplicas.length + removingReplicas.length > 0;
+        return {
+          ...{ topic, partition, replicas, inSyncReplicas: isr, hasLeader: leader !== noLeader },
+          isTiered: isTiered(overrides),
+          mobility: isExcluded || isMoving ? ("fixed" as const) : ("movable" as const),
+        };
+      });
+    });
+  }
+
+  async #startBatch(load: MeasuredLoad, isOperatorReassigning: boolean): Promise<boolean> {
+    const { intervalMs, throttleBytesPerSecond } = this.#settings;
+    const nowMs = this.#world.clock.monotonicMs();
+    const pausing = brokersPausingBalancer(load);
+    if (pausing.length > 0) {
+      this.#logProblem(`The balancer pauses, because several brokers are offline: ${pausing.join(", ")}`);
+      return false;
+    }
+    const brokers = load.brokers.map((broker) =>
+      (this.#avoidedUntilMs.get(broker.id) ?? nowMs) > nowMs ? { ...broker, isCordoned: true } : broker,
+    );
+    const isHealingOnly = isOperatorReassigning || nowMs - this.#brokersChangedMs < settleIntervals * intervalMs;
+    const options = { lostBrokers: this.#lostBrokers(load, nowMs), isHealingOnly, movesMax: batchMovesMax };
+    const { moves, blocked } = planBalance({ ...load, brokers }, options);
+    const [first] = blocked;
+    this.#logProblem(first && `Replicas of broker ${first.broker} cannot be replaced; samsa health shows what is missing`);
+    if (moves.length === 0) return false;
+    // In-sync followers of a throttled partition use up the rate, too.
+    const traffic = load.partitions
+      .filter((each) => moves.some(({ topic, partition }) => topic === each.topic && partition === each.partition))
+      .reduce((sum, { bytesPerSecond, replicas }) => sum + bytesPerSecond * replicas.length, 0);
+    await this.#requests.start(moves, Math.ceil(throttleBytesPerSecond + traffic));
+    for (const { topic, partition, before, after, reason } of moves)
+      this.#world.logger.info(`Moving ${topic}-${partition} from ${before.join()} to ${after.join()}`, { reason });
+    return true;
+  }
+
+  /** Includes unregistered brokers that still have replicas. */
+  #lostBrokers({ partitions }: MeasuredLoad, nowMs: number): number[] {
+    const { cluster } = this.#image();
+    const used = [...new Set(partitions.flatMap(({ replicas }) => replicas))];
+    for (const id of used)
+      if (cluster.broker(id) === undefined && !this.#offlineSinceMs.has(id)) this.#offlineSinceMs.set(id, nowMs);
+    const { healAfterMs } = this.#settings;
+    return used.filter((id) => nowMs - (this.#offlineSinceMs.get(id) ?? Number.POSITIVE_INFINITY) >= healAfterMs);
+  }
+
+  async #supervise(batch: BalancerBatch, load: MeasuredLoad, reassignments: ReadonlyMap<string, Reassignment>) {
+    const copies = batch.moves.flatMap((move) => {
+      const { replicas = [], addingReplicas = [], removingReplicas = [] } =
+        reassignments.get(`${move.topic}-${move.partition}`) ?? {};
+      return isMoveInProgress(move, replicas, removingReplicas) ? [{ move, targets: addingReplicas }] : [];
+    });
+    if (copies.length === 0) {
+      this.#progress.clear();
+      return this.#requests.finish(batch);
+    }
+    const failed = copies.flatMap(({ move, targets }) => {
+      const reason = targets.map((target) => this.#failureOf(move, target, load)).find((each) => each !== undefined);
+      if (reason === undefined) return [];
+      this.#world.logger.warn(`Cancelling the move of ${move.topic}-${move.partition}: ${reason}`);
+      return [move];
+    });
+    if (failed.length > 0) await this.#requests.cancel(failed);
+  }
+
+  /** Returns why the copy to the target cannot complete; undefined if it can. */
+  #failureOf(move: PartitionMove, target: number, load: MeasuredLoad): string | undefined {
+    if (this.#image().cluster.broker(target)?.fenced !== false) return `broker ${target} is offline`;
+    if ((load.brokers.find(({ id }) => id === target)?.space?.usableBytes ?? 0) < 0) return `broker ${target} has no room`;
+    const nowMs = this.#world.clock.monotonicMs();
+    const name = `${move.topic}-${move.partition} ${target}`;
+    const missingBytes = load.missingBytes(move, target);
+    const best = this.#progress.get(name);
+    if (best === undefined || missingBytes < best.missingBytes) this.#progress.set(name, { missingBytes, sinceMs: nowMs });
+    else if (nowMs - best.sinceMs > stalledMs) {
+      this.#avoidedUntilMs.set(target, nowMs + stalledMs);
+      return `broker ${target} does not catch up`;
+    }
+    return undefined;
+  }
+
+  #logProblem(problem: string | undefined): void {
+    if (problem !== undefined && problem !== this.#problem) this.#world.logger.warn(problem);
+    this.#problem = problem;
+  }
+}

@@ -1,0 +1,105 @@
+/** A killed broker is fenced at once, but not if it is only silent, or if others may have crashed with it. */
+import assert from "node:assert";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { sleep, type World } from "@samsa/env";
+import { clientPort, hostOf } from "../simulated/index.ts";
+import { combinedRoles, type Roles, TestCluster } from "./test-cluster.ts";
+
+const combined: Roles = { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles };
+const separate: Roles = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] };
+/** A session lasts at least this long after the last possible heartbeat. */
+const sessionLeftMs = 6500;
+
+async function withCluster(
+  roles: Roles,
+  body: (cluster: TestCluster, kafka: Kafka) => Promise<void>,
+  start = (cluster: TestCluster) => cluster.start(),
+): Promise<void> {
+  const cluster = new TestCluster(roles);
+  const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
+  await cluster.settle(async () => {
+    await start(cluster);
+    await kafka.admin().topics.create([{ name: "t", assignments: [[1, 2, 3], [2, 3, 1], [3, 1, 2]] }]);
+    await body(cluster, kafka);
+    await kafka.close();
+    for (const id of cluster.ids) cluster.kill(id);
+  });
+}
+
+const pause = ({ simulation }: TestCluster, delayMs: number) => sleep(simulation.world("client").clock, delayMs);
+const fencedAt = (cluster: TestCluster, id: number) =>
+  [...cluster.imageOf(id).cluster.brokers.values()].filter(({ fenced }) => fenced).map((broker) => broker.id);
+
+for (const leadsQuorum of [false, true])
+  test(`a record is acknowledged within a second after the kill of a leader${leadsQuorum ? " and controller" : ""}`, () =>
+    withCluster(combined, async (cluster, kafka) => {
+      const { leaderId } = await kafka.admin().cluster.quorum();
+      const id = leadsQuorum ? leaderId : (leaderId % 3) + 1;
+      const producer = kafka.producer();
+      await producer.send("t", { value: "a", partition: id - 1 });
+      const killedMs = cluster.simulation.nowMs;
+      cluster.kill(id);
+      await producer.send("t", { value: "b", partition: id - 1 });
+      const tookMs = cluster.simulation.nowMs - killedMs;
+      assert(tookMs < 1000, `it took ${tookMs} ms`);
+      await cluster.start([id]);
+      await cluster.until(() => cluster.isWhole);
+    }));
+
+const crashes: Record<string, (cluster: TestCluster) => void> = {
+  "it has lost power": (cluster) => cluster.losePower(1),
+  "it is frozen": (cluster) => cluster.simulation.freeze(hostOf(1)),
+  "another broker is killed with it": (cluster) => [1, 2].forEach((id) => void cluster.kill(id)),
+  "it is killed while another broker loses power": (cluster) => {
+    cluster.kill(1);
+    cluster.losePower(2);
+  },
+};
+
+for (const [condition, crash] of Object.entries(crashes))
+  test(`a broker keeps its session if ${condition}`, () =>
+    withCluster(separate, async (cluster) => {
+      crash(cluster);
+      await pause(cluster, sessionLeftMs);
+      assert.deepStrictEqual(fencedAt(cluster, 4), []);
+      await cluster.until(() => fencedAt(cluster, 4).includes(1));
+    }));
+
+test("a broker that is killed shortly after another one keeps its session", () =>
+  withCluster(separate, async (cluster) => {
+    cluster.kill(1);
+    await cluster.until(() => fencedAt(cluster, 4).includes(1));
+    cluster.kill(2);
+    await pause(cluster, sessionLeftMs);
+    assert.deepStrictEqual(fencedAt(cluster, 4), [1]);
+  }));
+
+test("a living broker whose advertised port refuses the controller is not fenced when its connections close", () => {
+  const connections: { destroy(): void }[] = [];
+  let probes = 0;
+  const withConnect = (change: (port: number) => number) => (world: World) => {
+    const { network } = world;
+    const connect: typeof network.connect = (address, owner) => {
+      const connection = network.connect({ ...address, port: change(address.port) }, owner);
+      if (change === unchanged) connections.push(connection);
+      return connection;
+    };
+    return { ...world, network: { connect, listen: network.listen.bind(network), addressOf: network.addressOf.bind(network) } };
+  };
+  const unchanged = (port: number) => port;
+  const blocked = (port: number) => (port === clientPort && ++probes > 0 ? 1 : port);
+  const start = async (cluster: TestCluster) => {
+    await Promise.all([cluster.startIn(withConnect(blocked), 4), cluster.startIn(withConnect(unchanged), 1), cluster.start([2, 3])]);
+  };
+  return withCluster(
+    separate,
+    async (cluster) => {
+      for (const connection of connections.splice(0)) connection.destroy();
+      await pause(cluster, sessionLeftMs);
+      assert.strictEqual(probes, 1);
+      assert.strictEqual(cluster.imageOf(4).topics.topic("t")?.partitions.get(0)?.leaderEpoch, 0);
+    },
+    start,
+  );
+});

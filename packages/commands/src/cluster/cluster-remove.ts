@@ -1,0 +1,179 @@
+/**
+ * `samsa cluster remove` and `unregister`. A removal cordons the node, moves its replicas away, removes its vote, and
+ * unregisters it.
+ *
+ * Invariants: all checks come before the first change; each step is derived from the cluster's state, so the same
+ * command continues after an interruption; the registration is removed last.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Admin } from "@samsa/client";
+import { type BlockedMove, type ClusterLoad, planBalance } from "@samsa/metadata/balancing";
+import { StartError } from "../calling/start-error.ts";
+import { watchReassignment } from "../reassignment/copying.ts";
+import { setCordoned } from "../reassignment/cordon.ts";
+import { describeLoad, type Reassignment, withTargetReplicas } from "../reassignment/describe-load.ts";
+import { showChanges } from "../reassignment/show-changes.ts";
+import { partitionName } from "../reassignment/sizes.ts";
+import { type PartitionChange, removeThrottles, setThrottles } from "../reassignment/throttle.ts";
+import { promptForConfirmation } from "../terminal/confirm.ts";
+import { type OutputOptions, print, resultOrKafkaError } from "../terminal/output.ts";
+import { readableSize } from "../terminal/readable.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { checkVoterRemoval } from "./voter-removal.ts";
+
+export interface RemoveOptions extends OutputOptions {
+  readonly replicationFactor?: number;
+  readonly throttle?: number;
+  readonly force?: true;
+  readonly yes?: true;
+}
+
+interface Removal {
+  readonly terminal: Terminal;
+  readonly admin: Admin;
+  readonly id: number;
+  readonly options: RemoveOptions;
+}
+
+/** The most partitions that one request may reassign. */
+const changesPerRequestMax = 5000;
+/** The time for the brokers to learn of completed reassignments. */
+const metadataDelayMs = 500;
+
+export async function removeNode(removal: Removal): Promise<void> {
+  const { terminal, admin, id, options } = removal;
+  const [load, { voters }] = await Promise.all([describeLoad(admin), admin.cluster.quorum()]);
+  const broker = load.brokers.find((each) => each.id === id);
+  const voter = voters.find((each) => each.id === id);
+  if (broker === undefined && voter === undefined && !load.partitions.some(({ replicas }) => replicas.includes(id)))
+    throw new StartError(`Node ${id} is not in the cluster: it has no registration, no vote and no replicas.`);
+  const losesVote = voter !== undefined && (await checkVote(removal, voters.length));
+  const changes = await planDrain(removal);
+  if (changes.length > 0 && options.json !== true) await showChanges(terminal, admin, changes);
+  if (terminal.isTyped && options.yes !== true && !(await promptForConfirmation(terminal, `Remove node ${id}?`)))
+    return terminal.writeMessage("Nothing was changed.");
+  if (broker?.isOnline) await setCordoned(admin, id, true);
+  if (!(await drain(removal)))
+    return terminal.writeError(`Node ${id} is not removed yet. The copies go on, and the same command continues.`);
+  if (losesVote) await removeVote(removal);
+  if (broker !== undefined) {
+    // Settings outlast the registration, and would cordon a later node with this id.
+    if (broker.isOnline) await resultOrKafkaError(setCordoned(admin, id, false));
+    await admin.cluster.unregister(id);
+  }
+  const hint = broker?.isOnline ? " Stop it: at its next start it would join again as an empty broker." : "";
+  print(terminal, options, { id }, () => `Node ${id} is removed.${hint}\n`);
+  if (losesVote && voters.length === 3)
+    terminal.writeMessage("Two voters remain, and the quorum needs both. Add one with samsa start --join --controller.");
+}
+
+/** Returns whether the vote can be removed. */
+async function checkVote({ admin, id, options }: Removal, voterCount: number): Promise<boolean> {
+  const { features } = await admin.cluster.features();
+  const isDynamic = (features.find(({ name }) => name === "kraft.version")?.level ?? 0) > 0;
+  if (options.force === true && voterCount > 1) return isDynamic;
+  await checkVoterRemoval(admin, id);
+  if (isDynamic) return true;
+  throw new StartError(
+    `Node ${id} is a voter of a static quorum (controller.quorum.voters). samsa features upgrade kraft.version=1 makes the quorum dynamic; --force removes only the broker.`,
+  );
+}
+
+async function removeVote({ admin, id, options }: Removal): Promise<void> {
+  // A voter may have failed during the copies.
+  if (options.force !== true) await checkVoterRemoval(admin, id);
+  const find = async () => (await admin.cluster.quorum()).voters.find((voter) => voter.id === id);
+  const voter = await find();
+  if (voter === undefined) return;
+  // A leader that removes itself may not respond, and the retry then fails.
+  const error = await resultOrKafkaError(admin.cluster.removeVoter({ id, directoryId: voter.directoryId }));
+  if (error !== undefined && (await find()) !== undefined) throw error;
+}
+
+/** Repeats until no replica is left, because topics may be created meanwhile. Resolves with false after Ctrl-C. */
+async function drain(removal: Removal): Promise<boolean> {
+  const { terminal, admin, id, options } = removal;
+  // An interrupted run may have left throttles.
+  const isResumed = (await admin.partitions.reassignments()).some(({ removing }) => removing.includes(id));
+  for (;;) {
+    const changes = (await planDrain(removal)).slice(0, changesPerRequestMax);
+    if (changes.length === 0) return true;
+    const { throttle } = options;
+    const withoutThrottle = throttle === undefined ? [] : await setThrottles(terminal, admin, changes, throttle);
+    const outcomes = await admin.partitions.reassign(changes.map(({ after }) => after));
+    const refused = outcomes.find(({ error }) => error !== undefined && error.code !== "UNKNOWN_TOPIC_OR_PARTITION");
+    const isShown = terminal.isOutputTty && options.json !== true;
+    if (refused === undefined && !(await watchReassignment(terminal, admin, { changes, isShown, endsIfOffline: true })))
+      return false;
+    if (throttle !== undefined || (isResumed && (await admin.partitions.reassignments()).length === 0))
+      await removeThrottles(terminal, admin, withoutThrottle);
+    if (refused !== undefined) throw refused.error;
+    await sleep(metadataDelayMs);
+  }
+}
+
+/** Includes the reassignments that already move replicas away from the node. Rejects with `StartError`. */
+async function planDrain({ admin, id, options }: Removal): Promise<PartitionChange[]> {
+  // In this order: the replicas of a reassignment that ends in between are then known all the same.
+  const reassignments = await admin.partitions.reassignments();
+  const current = await describeLoad(admin);
+  const isOnline = (broker: number) => current.brokers.some((each) => each.id === broker && each.isOnline);
+  // A reassignment to an offline broker is planned again from its original replicas.
+  const reverted = (each: Reassignment) => (each.adding.every(isOnline) ? each : { ...each, removing: each.adding });
+  const load = withoutSurplusReplicas(withTargetReplicas(current, reassignments.map(reverted)), id, options);
+  const brokers = options.force === true ? load.brokers.map((each) => ({ ...each, space: undefined })) : load.brokers;
+  const { moves, blocked } = planBalance({ ...load, brokers }, { lostBrokers: [id], isHealingOnly: true });
+  const [first] = blocked;
+  if (first !== undefined && options.force !== true) throw new StartError(refusalOf(first, load));
+  const targets = new Map(load.partitions.map((each) => [partitionName(each), each.replicas]));
+  for (const move of moves) targets.set(partitionName(move), move.after);
+  const inProgress = new Map(reassignments.map((each) => [partitionName(each), each]));
+  return current.partitions.flatMap(({ topic, partition, hasLeader, ...described }) => {
+    const name = partitionName({ topic, partition });
+    const { replicas, adding } = inProgress.get(name) ?? { ...described, adding: [] as readonly number[] };
+    if (!replicas.includes(id)) return [];
+    if (!hasLeader && options.force === true) return [];
+    if (!hasLeader) throw new StartError(refusalOf({ topic, partition, broker: id, bytes: 0, missing: "leader" }, load));
+    const after = (targets.get(name) ?? []).filter((each) => each !== id);
+    if (after.length === 0) return [];
+    const before = replicas.filter((each) => !adding.includes(each));
+    return [{ before: { topic, partition, replicas: before }, after: { topic, partition, replicas: after } }];
+  });
+}
+
+/** Drops the node's replica of partitions that keep at least `replicationFactor` others. */
+function withoutSurplusReplicas(load: ClusterLoad, id: number, { replicationFactor }: RemoveOptions): ClusterLoad {
+  if (replicationFactor === undefined) return load;
+  if (replicationFactor < 1) throw new StartError("A partition needs at least one replica.");
+  const partitions = load.partitions.map((each) =>
+    each.replicas.length > replicationFactor ? { ...each, replicas: each.replicas.filter((other) => other !== id) } : each,
+  );
+  return { ...load, partitions };
+}
+
+function refusalOf(move: BlockedMove, { partitions }: ClusterLoad): string {
+  const name = partitionName(move);
+  if (move.missing === "leader")
+    return `${name} has no leader, so it cannot be copied from node ${move.broker}. Start its brokers or delete the topic; --force leaves it without a leader.`;
+  if (move.missing === "space")
+    return `No other broker has room for ${name} (${readableSize(move.bytes)}). Add a node or free some space; --force ignores the free space.`;
+  const left = (partitions.find((each) => partitionName(each) === name)?.replicas.length ?? 0) - 1;
+  const fewer = left > 0 ? `, or accept fewer replicas with --replication-factor ${left}` : "";
+  return `No other broker can take the replica of ${name}: each has one already, is offline or cordoned, or lacks remote storage. Add a node first${fewer}.`;
+}
+
+/** Refuses a broker that has the only in-sync replica of a partition. */
+export async function unregisterBroker({ terminal, admin, id, options }: Removal): Promise<void> {
+  const own = (await admin.topics.list()).flatMap(({ name: topic, partitions }) =>
+    partitions.filter(({ replicas }) => replicas.includes(id)).map((each) => ({ topic, ...each })),
+  );
+  const alone = own.find(({ leader, inSyncReplicas }) => leader === id && inSyncReplicas.length === 1);
+  if (alone !== undefined && options.force !== true)
+    throw new StartError(
+      `${partitionName(alone)} would have no leader, because only broker ${id} is in sync. samsa cluster remove ${id} copies the replicas first; --force overrides.`,
+    );
+  await admin.cluster.unregister(id);
+  print(terminal, options, { id }, () => `Broker ${id} is no longer registered.\n`);
+  if (own.length > 0 && !terminal.isForKafkaScripts)
+    terminal.writeMessage(`Partitions still have replicas on it; samsa cluster remove ${id} replaces them.`);
+}

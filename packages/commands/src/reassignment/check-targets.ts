@@ -1,0 +1,26 @@
+/** Refuses a reassignment whose copies could never complete. */
+import type { ClusterLoad } from "@samsa/metadata/balancing";
+import { StartError } from "../calling/start-error.ts";
+import { readableSize } from "../terminal/readable.ts";
+import { partitionName } from "./sizes.ts";
+import { newReplicas, type PartitionChange } from "./throttle.ts";
+
+/** Throws `StartError` if a target lacks the free space or the remote storage for its new replicas. */
+export function checkTargets({ brokers, partitions }: ClusterLoad, changes: readonly PartitionChange[]): void {
+  const byName = new Map(partitions.map((each) => [partitionName(each), each]));
+  for (const { id, space, isOnline, hasRemoteStorage } of brokers) {
+    const copies = changes
+      .filter(({ before, after }) => newReplicas(before, after).includes(id))
+      .flatMap(({ after }) => byName.get(partitionName(after)) ?? []);
+    const tiered = copies.find(({ isTiered }) => isTiered);
+    if (tiered !== undefined && isOnline && !hasRemoteStorage)
+      throw new StartError(
+        `Broker ${id} has no remote storage, so it cannot copy the tiered topic ${tiered.topic}. Restart it with the --remote-storage of the other brokers; --force starts anyway.`,
+      );
+    const bytes = copies.reduce((sum, each) => sum + each.bytes, 0);
+    if (space !== undefined && bytes > Math.max(0, space.usableBytes))
+      throw new StartError(
+        `Broker ${id} would get ${readableSize(bytes)}, but has only ${readableSize(Math.max(0, space.usableBytes))} free; --force starts anyway.`,
+      );
+  }
+}

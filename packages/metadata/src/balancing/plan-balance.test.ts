@@ -1,0 +1,136 @@
+/** The balancer's planner: each priority alone, and that its moves end in random clusters. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
+import { parseBalancerBatch } from "./balancer-batch.ts";
+import { type BrokerLoad, brokersPausingBalancer, type ClusterLoad, type PartitionLoad } from "./cluster-load.ts";
+import { planBalance } from "./plan-balance.ts";
+import type { PartitionMove } from "./planned-cluster.ts";
+
+const gib = 2 ** 30;
+const disk = (usable: number) => ({ space: { totalBytes: 100 * gib, usableBytes: usable * gib } });
+const sized = (size: number) => ({ bytes: size * gib, peakBytes: size * gib });
+
+function broker(id: number, more: Partial<BrokerLoad> = {}): BrokerLoad {
+  const flags = { isOnline: true, isCordoned: false, hasRemoteStorage: false };
+  return { id, rack: null, machine: `host-${id}`, ...flags, ...disk(90), ...more };
+}
+
+function partitions(...all: (readonly [replicas: number[], more?: Partial<PartitionLoad>])[]): PartitionLoad[] {
+  return all.map(([replicas, more], partition) => ({
+    ...{ topic: "t", partition, replicas, inSyncReplicas: replicas, hasLeader: true, isTiered: false },
+    ...{ bytes: 0, peakBytes: 0, bytesPerSecond: 0, mobility: "movable" as const, ...more },
+  }));
+}
+
+const shown = (moves: readonly PartitionMove[]) => moves.map((each) => `${each.partition} ${each.after} ${each.reason}`);
+
+test("a lost replica is replaced on another machine, not on a cordoned or full broker", () => {
+  const brokers = [
+    ...[broker(1), broker(2, { isOnline: false }), broker(3, { machine: "host-1" })],
+    ...[broker(4, { isCordoned: true }), broker(5, disk(12)), broker(6, disk(16))],
+  ];
+  const { moves } = planBalance({ brokers, partitions: partitions([[2, 1], sized(5)]) }, { lostBrokers: [2] });
+  assert.deepEqual(shown(moves), ["0 6,1 lost-broker"]);
+});
+
+test("a lost replica that cannot be replaced is reported with what is missing", () => {
+  const brokers = [broker(1), broker(2, { isOnline: false }), broker(3, disk(20))];
+  const all = partitions([[1, 2, 3]], [[1, 2], sized(11)], [[2], { hasLeader: false }], [[1, 2], { isTiered: true }]);
+  const { moves, blocked } = planBalance({ brokers, partitions: all }, { lostBrokers: [2] });
+  assert.deepEqual(moves, []);
+  assert.deepEqual(blocked.map(({ partition, missing }) => `${partition} ${missing}`).sort(), [
+    "0 broker",
+    "1 space",
+    "2 leader",
+    "3 broker",
+  ]);
+});
+
+test("brokers that share a disk do not use its free space twice", () => {
+  const brokers = [broker(1), ...[2, 3].map((id) => broker(id, { machine: "large", ...disk(25) }))];
+  const all = partitions([[1], sized(10)], [[1], sized(10)]);
+  const { moves, blocked } = planBalance({ brokers, partitions: all }, { lostBrokers: [1] });
+  assert.deepEqual([moves.length, blocked.length], [1, 1]);
+});
+
+test("replicas in one rack or on one machine are spread, and the leader stays", () => {
+  for (const same of [(id: number) => ({ rack: id < 3 ? "a" : "b" }), (id: number) => ({ machine: `${id < 3}` })]) {
+    const brokers = [1, 2, 3].map((id) => broker(id, same(id)));
+    assert.deepEqual(shown(planBalance({ brokers, partitions: partitions([[1, 2]]) }).moves), ["0 1,3 spread"]);
+  }
+});
+
+test("a nearly full disk gives away its largest replica that fits elsewhere", () => {
+  const brokers = [broker(1, disk(10)), broker(2, disk(35))];
+  const all = partitions([[1], sized(40)], [[1], sized(10)], [[1], sized(8)], [[2], sized(60)]);
+  assert.deepEqual(shown(planBalance({ brokers, partitions: all }).moves), ["1 2 disk-space"]);
+});
+
+test("large replicas are balanced by size, small ones by number, and leaders by traffic", () => {
+  const brokers = [broker(1), broker(2)];
+  const bySize = partitions([[1], sized(9)], [[1], sized(3)], [[2], sized(3)], [[2], sized(3)], [[1]], [[1]]);
+  assert.deepEqual(shown(planBalance({ brokers, partitions: bySize }).moves), [
+    "1 2 replica-balance",
+    "4 2 replica-balance",
+  ]);
+  const busy = { bytesPerSecond: 1e6 };
+  const byTraffic = partitions([[1, 2], busy], [[1, 2], busy], [[2, 1]], [[1, 2]]);
+  assert.deepEqual(shown(planBalance({ brokers, partitions: byTraffic }).moves), ["0 2,1 leader-balance"]);
+});
+
+test("new, excluded and under-replicated partitions are not balanced", () => {
+  for (const more of [{ mobility: "new" }, { mobility: "fixed" }, { inSyncReplicas: [1] }] as const) {
+    const all = partitions([[1, 2], more], [[1, 2], more], [[1, 2], more]);
+    assert.deepEqual(planBalance({ brokers: [1, 2, 3].map((id) => broker(id)), partitions: all }).moves, []);
+  }
+});
+
+test("offline brokers pause the balancer only if they are on several machines", () => {
+  const pausing = (machine: string) => {
+    const brokers = [broker(1), broker(2, { isOnline: false }), broker(3, { isOnline: false, machine })];
+    return brokersPausingBalancer({ brokers, partitions: partitions([[1, 2]], [[1, 3]]) });
+  };
+  assert.deepEqual([pausing("host-2"), pausing("host-3")], [[], [2, 3]]);
+});
+
+test("an invalid batch has no moves, and names no other settings than throttles", () => {
+  const other = '{"moves":[],"throttles":[{"type":"topic","name":"t","key":"retention.ms","value":"-1"}]}';
+  for (const text of [undefined, "null", "{", '{"moves":[null]}', '{"moves":[{"topic":1}],"throttles":[]}', other])
+    assert.deepEqual(parseBalancerBatch(text), { moves: [], throttles: [] });
+});
+
+function afterMoves({ brokers, partitions: all }: ClusterLoad, moves: readonly PartitionMove[]): ClusterLoad {
+  const moved = all.map((each) => {
+    const replicas = moves.find(({ partition }) => partition === each.partition)?.after ?? each.replicas;
+    assert.equal(new Set(replicas).size, each.replicas.length);
+    return { ...each, replicas, inSyncReplicas: replicas };
+  });
+  const usedGib = (id: number) => moved.reduce((sum, each) => sum + (each.replicas.includes(id) ? each.bytes : 0), 0) / gib;
+  return { brokers: brokers.map((each) => ({ ...each, ...disk(100 - usedGib(each.id)) })), partitions: moved };
+}
+
+test("the moves end in random clusters, and never fill a disk", () => {
+  const { random } = createSimulation({ seed: 1 }).world("test");
+  for (let round = 0; round < 100; round++) {
+    const count = 4 + random.integer(4);
+    const brokers = Array.from({ length: count }, (_, id) =>
+      broker(id, { machine: `${random.integer(count)}`, rack: round % 2 === 0 ? null : `${random.integer(3)}` }),
+    );
+    const all = Array.from({ length: 30 }, (): [number[], Partial<PartitionLoad>] => {
+      const first = random.integer(count);
+      const replicas = Array.from({ length: 1 + random.integer(3) }, (_, at) => (first + at) % (count - 1));
+      return [replicas, { ...sized(random.integer(2) * random.integer(20)), bytesPerSecond: random.integer(4000) }];
+    });
+    let load = afterMoves({ brokers, partitions: partitions(...all) }, []);
+    for (let batch = 0; ; batch++) {
+      assert(batch < 100, `cluster ${round} still has moves`);
+      const { moves } = planBalance(load, { movesMax: 3 });
+      if (moves.length === 0) break;
+      const before = load.brokers;
+      load = afterMoves(load, moves);
+      for (const { id, space } of load.brokers)
+        assert((space?.usableBytes ?? 0) >= Math.min(10 * gib, before[id]?.space?.usableBytes ?? 0));
+    }
+  }
+});

@@ -1,0 +1,176 @@
+/**
+ * The balancer's planner, a pure function. By priority it replaces the replicas of lost brokers, spreads replicas over
+ * racks and machines, relieves disks that are nearly full, evens out the replicas, and then the leaders.
+ *
+ * Invariants: the number of replicas never changes; only the replacement of a lost replica may put more replicas of a
+ * partition into one rack or onto one machine; no move uses the reserve of a disk.
+ */
+import type { BrokerLoad, ClusterLoad } from "./cluster-load.ts";
+import { levelLoad } from "./level-load.ts";
+import { type PartitionMove, PlannedCluster, type PlannedPartition } from "./planned-cluster.ts";
+
+export interface BalanceOptions {
+  /** The brokers whose replicas are replaced. */
+  readonly lostBrokers?: readonly number[];
+  /** Only replaces the replicas of `lostBrokers`. */
+  readonly isHealingOnly?: boolean;
+  /** Also evens out small differences in the numbers of replicas and leaders. */
+  readonly isExact?: boolean;
+  /** The most partitions to change. */
+  readonly movesMax?: number;
+}
+
+/** A replica of a lost broker that cannot be replaced. */
+export interface BlockedMove {
+  readonly topic: string;
+  readonly partition: number;
+  readonly broker: number;
+  readonly bytes: number;
+  /** `broker`: each online broker has a replica already, is cordoned, or lacks the remote storage of the topic. */
+  readonly missing: "leader" | "broker" | "space";
+}
+
+export interface BalancePlan {
+  readonly moves: readonly PartitionMove[];
+  /** Incomplete if `movesMax` is reached. */
+  readonly blocked: readonly BlockedMove[];
+}
+
+const tolerance = 0.1;
+/** Replicas leave a disk with a smaller free share. Targets must keep a larger one, so that no replica comes back. */
+const lowSpaceShare = 0.15;
+/** The leaders of partitions with less traffic are balanced by their number. */
+const busyBytesPerSecondMin = 1024;
+
+export function planBalance(load: ClusterLoad, options: BalanceOptions = {}): BalancePlan {
+  const { lostBrokers = [], movesMax = Number.POSITIVE_INFINITY } = options;
+  const brokers = load.brokers.map((each) => (lostBrokers.includes(each.id) ? { ...each, isOnline: false } : each));
+  const cluster = new PlannedCluster({ ...load, brokers }, movesMax);
+  const chooser = new TargetChooser(cluster);
+  const blocked = replaceLostReplicas(cluster, chooser, lostBrokers);
+  if (options.isHealingOnly !== true) {
+    spreadReplicas(cluster, chooser);
+    for (const broker of brokers) relieveDisk(cluster, chooser, broker);
+    const countTolerance = options.isExact === true ? 0 : tolerance;
+    levelReplicas(cluster, countTolerance);
+    levelLeaders(cluster, countTolerance);
+  }
+  return { moves: cluster.moves, blocked };
+}
+
+/** Chooses the target for a replica that must leave its broker. */
+class TargetChooser {
+  readonly #cluster: PlannedCluster;
+  /** By broker: the bytes of its large replicas, and the number of its small ones. */
+  readonly #bytes = new Map<number, number>();
+  readonly #counts = new Map<number, number>();
+
+  constructor(cluster: PlannedCluster) {
+    this.#cluster = cluster;
+    for (const partition of cluster.partitions) for (const id of partition.planned) this.#count(partition, id, 1);
+  }
+
+  /** Moves the replica to the least crowded of the accepted brokers, then the least loaded. False if there is none. */
+  move(
+    partition: PlannedPartition,
+    from: number,
+    reason: PartitionMove["reason"],
+    accepts: (target: BrokerLoad) => boolean,
+  ): boolean {
+    const cluster = this.#cluster;
+    const loads = cluster.isLarge(partition) ? this.#bytes : this.#counts;
+    const crowding = ({ id }: BrokerLoad) => cluster.crowding(id, partition, from);
+    const [to] = cluster.targets
+      .filter((target) => cluster.canHost(target, partition) && accepts(target))
+      .sort((a, b) => crowding(a) - crowding(b) || (loads.get(a.id) ?? 0) - (loads.get(b.id) ?? 0));
+    if (to === undefined) return false;
+    cluster.moveReplica(partition, from, to, reason);
+    this.#count(partition, from, -1);
+    this.#count(partition, to.id, 1);
+    return true;
+  }
+
+  #count(partition: PlannedPartition, id: number, sign: number): void {
+    const [loads, weight] = this.#cluster.isLarge(partition) ? [this.#bytes, partition.peakBytes] : [this.#counts, 1];
+    loads.set(id, (loads.get(id) ?? 0) + sign * weight);
+  }
+}
+
+/** Begins with the partitions that have the fewest in-sync replicas, and the largest of those. */
+function replaceLostReplicas(cluster: PlannedCluster, chooser: TargetChooser, lost: readonly number[]): BlockedMove[] {
+  const blocked: BlockedMove[] = [];
+  const affected = cluster.partitions
+    .filter(({ mobility, replicas }) => mobility !== "fixed" && replicas.some((id) => lost.includes(id)))
+    .sort((a, b) => a.inSyncReplicas.length - b.inSyncReplicas.length || b.bytes - a.bytes);
+  for (const each of affected) {
+    if (cluster.isFull) break;
+    const { topic, partition, bytes, hasLeader } = each;
+    for (const broker of each.replicas.filter((id) => lost.includes(id))) {
+      if (hasLeader && chooser.move(each, broker, "lost-broker", (to) => cluster.hasRoom(to, each, true))) continue;
+      const lacking = cluster.targets.some((target) => cluster.canHost(target, each)) ? "space" : "broker";
+      blocked.push({ topic, partition, broker, bytes, missing: hasLeader ? lacking : "leader" });
+    }
+  }
+  return blocked;
+}
+
+function spreadReplicas(cluster: PlannedCluster, chooser: TargetChooser): void {
+  for (const partition of cluster.partitions) {
+    if (cluster.isFull) return;
+    if (!cluster.isMovable(partition)) continue;
+    // The preferred leader moves last.
+    for (const from of partition.planned.toReversed()) {
+      const crowding = cluster.crowding(from, partition, from);
+      if (crowding === 0) continue;
+      const isBetter = (to: BrokerLoad) =>
+        cluster.crowding(to.id, partition, from) < crowding && cluster.hasRoom(to, partition, false);
+      chooser.move(partition, from, "spread", isBetter);
+    }
+  }
+}
+
+function relieveDisk(cluster: PlannedCluster, chooser: TargetChooser, { id, space }: BrokerLoad): void {
+  let missingBytes = space === undefined ? 0 : space.totalBytes * lowSpaceShare - space.usableBytes;
+  if (missingBytes <= 0) return;
+  const large = cluster.partitions
+    .filter((each) => each.planned.includes(id) && cluster.isLarge(each) && cluster.isMovable(each))
+    .sort((a, b) => b.bytes - a.bytes);
+  for (const partition of large) {
+    if (cluster.isFull || missingBytes <= 0) return;
+    if (chooser.move(partition, id, "disk-space", (to) => mayCopy(cluster, partition, id, to)))
+      missingBytes -= partition.bytes;
+  }
+}
+
+function mayCopy(cluster: PlannedCluster, partition: PlannedPartition, from: number, to: BrokerLoad): boolean {
+  return (
+    cluster.canHost(to, partition) &&
+    cluster.hasRoom(to, partition, false) &&
+    cluster.crowding(to.id, partition, from) <= cluster.crowding(from, partition, from)
+  );
+}
+
+/** Large and small partitions are separate loads. Otherwise one large partition would displace all empty ones. */
+function levelReplicas(cluster: PlannedCluster, countTolerance: number): void {
+  for (const isLarge of [true, false])
+    levelLoad(cluster, {
+      partitions: cluster.partitions.filter((each) => cluster.isLarge(each) === isLarge),
+      weightOf: ({ peakBytes }) => (isLarge ? peakBytes : 1),
+      brokersOf: ({ planned }) => planned,
+      mayMove: (partition, from, to) => mayCopy(cluster, partition, from, to),
+      move: (partition, from, to) => cluster.moveReplica(partition, from, to, "replica-balance"),
+      tolerance: isLarge ? tolerance : countTolerance,
+    });
+}
+
+function levelLeaders(cluster: PlannedCluster, countTolerance: number): void {
+  for (const isBusy of [true, false])
+    levelLoad(cluster, {
+      partitions: cluster.partitions.filter(({ bytesPerSecond }) => bytesPerSecond >= busyBytesPerSecondMin === isBusy),
+      weightOf: ({ bytesPerSecond }) => (isBusy ? bytesPerSecond : 1),
+      brokersOf: ({ planned }) => planned.slice(0, 1),
+      mayMove: ({ planned }, _, to) => planned.includes(to.id),
+      move: (partition, _, to) => cluster.moveLeader(partition, to.id),
+      tolerance: isBusy ? tolerance : countTolerance,
+    });
+}

@@ -1,0 +1,118 @@
+/**
+ * The replicas and the free space of a cluster while a plan changes them.
+ *
+ * Invariants: no broker has two replicas of a partition; space that a move frees is never used by the same plan,
+ * because the old replica is deleted only after the copy.
+ */
+import type { BrokerLoad, ClusterLoad, PartitionLoad } from "./cluster-load.ts";
+
+/** Why a partition is changed, by priority. */
+export type MoveReason = "lost-broker" | "spread" | "disk-space" | "replica-balance" | "leader-balance";
+
+export interface PartitionMove {
+  readonly topic: string;
+  readonly partition: number;
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+  readonly reason: MoveReason;
+}
+
+export interface PlannedPartition extends PartitionLoad {
+  readonly planned: number[];
+}
+
+/** Every move leaves this much free on its target: a tenth of the disk, up to the limit in bytes. */
+const reserve = { share: 0.1, bytesMax: 10 * 2 ** 30 };
+/** A large replica is moved only to balance if this share of the target's disk stays free. */
+const comfortableShare = 0.2;
+/** Smaller partitions are balanced by their number: a thousandth of the smallest disk, up to the limit in bytes. */
+const large = { share: 0.001, bytesMax: 16 * 2 ** 20 };
+
+export class PlannedCluster {
+  readonly partitions: readonly PlannedPartition[];
+  /** The brokers that may get replicas. */
+  readonly targets: readonly BrokerLoad[];
+  readonly #brokers: ReadonlyMap<number, BrokerLoad>;
+  readonly #isRackAware: boolean;
+  readonly #largeBytesMin: number;
+  readonly #movesMax: number;
+  readonly #copiedBytes = new Map<number, number>();
+  readonly #reasons = new Map<PlannedPartition, MoveReason>();
+
+  constructor({ brokers, partitions }: ClusterLoad, movesMax: number) {
+    this.partitions = partitions.map((each) => ({ ...each, planned: [...each.replicas] }));
+    this.targets = brokers.filter(({ isOnline, isCordoned }) => isOnline && !isCordoned);
+    this.#brokers = new Map(brokers.map((broker) => [broker.id, broker]));
+    this.#isRackAware = brokers.every(({ rack }) => rack !== null);
+    const disks = brokers.flatMap(({ space }) => (space === undefined ? [] : [space.totalBytes * large.share]));
+    this.#largeBytesMin = Math.min(large.bytesMax, ...disks);
+    this.#movesMax = movesMax;
+  }
+
+  get isFull(): boolean {
+    return this.#reasons.size >= this.#movesMax;
+  }
+
+  get moves(): PartitionMove[] {
+    return Array.from(this.#reasons, ([{ topic, partition, replicas, planned }, reason]) => {
+      return { topic, partition, before: replicas, after: planned, reason };
+    }).filter(({ before, after }) => before.join() !== after.join());
+  }
+
+  isLarge({ peakBytes }: PartitionLoad): boolean {
+    return peakBytes >= this.#largeBytesMin;
+  }
+
+  /** Whether the partition may be changed although it has lost no replica. */
+  isMovable({ mobility, hasLeader, replicas, inSyncReplicas }: PartitionLoad): boolean {
+    const isHealthy = (id: number) => inSyncReplicas.includes(id) && this.#brokers.get(id)?.isOnline === true;
+    return mobility === "movable" && hasLeader && replicas.every(isHealthy);
+  }
+
+  /** Ignores the free space. */
+  canHost({ id, hasRemoteStorage }: BrokerLoad, { planned, isTiered }: PlannedPartition): boolean {
+    return !planned.includes(id) && (hasRemoteStorage || !isTiered);
+  }
+
+  /** `isUrgent`: the move restores the partition's fault tolerance. */
+  hasRoom({ id, space }: BrokerLoad, partition: PartitionLoad, isUrgent: boolean): boolean {
+    if (space === undefined) return true;
+    const leftBytes = space.usableBytes - (this.#copiedBytes.get(id) ?? 0) - partition.bytes;
+    if (!isUrgent && this.isLarge(partition)) return leftBytes >= space.totalBytes * comfortableShare;
+    return leftBytes >= Math.min(reserve.bytesMax, space.totalBytes * reserve.share);
+  }
+
+  /**
+   * Counts the replicas, except that on `without`, that would fail together with the broker. One in the same rack
+   * outweighs all on the same machine.
+   */
+  crowding(id: number, { planned }: PlannedPartition, without: number): number {
+    const broker = this.#brokers.get(id);
+    let count = 0;
+    for (const otherId of planned) {
+      const other = this.#brokers.get(otherId);
+      if (otherId === without || other === undefined) continue;
+      if (this.#isRackAware && other.rack === broker?.rack) count += planned.length;
+      if (other.machine === broker?.machine) count++;
+    }
+    return count;
+  }
+
+  moveReplica(partition: PlannedPartition, from: number, to: BrokerLoad, reason: MoveReason): void {
+    partition.planned[partition.planned.indexOf(from)] = to.id;
+    this.#changed(partition, reason);
+    // Brokers on one machine with disks of the same size probably share the disk.
+    for (const { id, machine, space } of this.targets)
+      if (machine === to.machine && space?.totalBytes === to.space?.totalBytes)
+        this.#copiedBytes.set(id, (this.#copiedBytes.get(id) ?? 0) + partition.bytes);
+  }
+
+  moveLeader(partition: PlannedPartition, to: number): void {
+    partition.planned.unshift(...partition.planned.splice(partition.planned.indexOf(to), 1));
+    this.#changed(partition, "leader-balance");
+  }
+
+  #changed(partition: PlannedPartition, reason: MoveReason): void {
+    if (!this.#reasons.has(partition)) this.#reasons.set(partition, reason);
+  }
+}

@@ -1,0 +1,16 @@
+/**
+ * A cluster that runs itself: six weeks with one event of each kind.
+ *   SAMSA_SEED=17 node --test <this file>          a whole year, with the nodes' log lines
+ *   SAMSA_SEEDS=20 node --test <this file>         as many years
+ */
+import { test } from "node:test";
+import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
+import { runYearScenario } from "./year-scenario.ts";
+
+const weeks = isOneSeed || process.env.SAMSA_SEEDS !== undefined ? 52 : 6;
+
+for (const seed of chosenSeeds([1]))
+  test(`seed ${seed}: a cluster heals and balances itself for ${weeks} weeks, and loses no record`, async () => {
+    const result = await runYearScenario(seed, { weeks, ...(isOneSeed && { logger: linesToConsole }) });
+    console.log(`  ${JSON.stringify(result)}`);
+  });
