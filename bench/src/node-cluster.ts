@@ -13,11 +13,6 @@ import { produceUntilAcknowledged } from "./raw-load.ts";
 
 export const nodeIds: readonly number[] = [1, 2, 3];
 
-/**
- * Shorter than the defaults, so that the broker's own delays have more weight. The quorum's timeouts are Kafka's
- * defaults.
- */
-const timeouts = { "broker.heartbeat.interval.ms": "500", "broker.session.timeout.ms": "3000" };
 const lookMs = 100;
 /** Three JVMs that start at the same time on a busy machine need this long. */
 const waitMsMax = 300_000;
@@ -49,7 +44,6 @@ export class NodeCluster implements AsyncDisposable {
           "controller.quorum.voters": voters,
           listeners: `PLAINTEXT://${addressOf(at)},CONTROLLER://${addressOf(nodeIds.length + at)}`,
           "advertised.listeners": `PLAINTEXT://${addressOf(at)}`,
-          ...timeouts,
         };
         return { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: addressOf(at) };
       }),

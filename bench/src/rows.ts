@@ -172,11 +172,11 @@ export const clusterRows: Readonly<Record<string, Row>> = {
   clusterCpu: { work: "the same, and read once", unit: cpuPerGb, ratio: { needed: 0.7, aim: 0.5 } },
   clusterMemory: { work: "resident memory after it", unit: "MB" },
   failover: {
-    work: "kill of a partition's leader to the next acknowledged record",
+    work: "kill of a partition's leader to the next acknowledged record, default settings",
     unit: "s",
-    ratio: { needed: 1, aim: 1 },
+    ratio: { needed: 0.3, aim: 0.1 },
   },
-  failoverOfController: { work: "the same, when it leads the quorum too", unit: "s", ratio: { needed: 1, aim: 1 } },
+  failoverOfController: { work: "the same, when it leads the quorum too", unit: "s", ratio: { needed: 0.3, aim: 0.1 } },
 };
 
 /** The rows of `npm run bench -- security`. */

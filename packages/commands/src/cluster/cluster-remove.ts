@@ -93,20 +93,22 @@ async function removeVote({ admin, id, options }: Removal): Promise<void> {
 /** Repeats until no replica is left, because topics may be created meanwhile. Resolves with false after Ctrl-C. */
 async function drain(removal: Removal): Promise<boolean> {
   const { terminal, admin, id, options } = removal;
-  // An interrupted run may have left throttles.
+  // An interrupted run may have left its throttles, which only apply if this one requests them again.
   const isResumed = (await admin.partitions.reassignments()).some(({ removing }) => removing.includes(id));
   for (;;) {
     const changes = (await planDrain(removal)).slice(0, changesPerRequestMax);
     if (changes.length === 0) return true;
     const { throttle } = options;
+    const isOnlyReassignment = async () =>
+      (await admin.partitions.reassignments()).every(({ removing }) => removing.includes(id));
+    if (isResumed && throttle === undefined && (await isOnlyReassignment())) await removeThrottles(terminal, admin);
     const withoutThrottle = throttle === undefined ? [] : await setThrottles(terminal, admin, changes, throttle);
     const outcomes = await admin.partitions.reassign(changes.map(({ after }) => after));
     const refused = outcomes.find(({ error }) => error !== undefined && error.code !== "UNKNOWN_TOPIC_OR_PARTITION");
     const isShown = terminal.isOutputTty && options.json !== true;
     if (refused === undefined && !(await watchReassignment(terminal, admin, { changes, isShown, endsIfOffline: true })))
       return false;
-    if (throttle !== undefined || (isResumed && (await admin.partitions.reassignments()).length === 0))
-      await removeThrottles(terminal, admin, withoutThrottle);
+    if (throttle !== undefined) await removeThrottles(terminal, admin, withoutThrottle);
     if (refused !== undefined) throw refused.error;
     await sleep(metadataDelayMs);
   }
