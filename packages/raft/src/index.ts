@@ -1,5 +1,10 @@
 export { readBootstrapCheckpoint } from "./bootstrap-checkpoint.ts";
-export { formatMetadataDirectory, type InitialVoter, isFormattedAsOnlyVoter, writeInitialVoters } from "./format-metadata-directory.ts";
+export {
+  formatMetadataDirectory,
+  type InitialVoter,
+  isFormattedAsOnlyVoter,
+  writeInitialVoters,
+} from "./format-metadata-directory.ts";
 export type { QuorumNetwork } from "./quorum/quorum-network.ts";
 export {
   AppendQueueFullError,

@@ -83,7 +83,12 @@ function addStart(program: Command): void {
       "start this number of nodes as one cluster, one process each, with data in ./data/node-1 and so on",
       count,
     )
-    .addOption(new Option("--join <host:port>", "join a running cluster, with an empty directory; with --brokers as several brokers"))
+    .addOption(
+      new Option(
+        "--join <host:port>",
+        "join a running cluster, with an empty directory; with --brokers as several brokers",
+      ),
+    )
     .option(
       "--command-config <file>",
       "with --join: a configuration file for Kafka's clients, with the node's own login and certificate",

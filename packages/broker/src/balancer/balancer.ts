@@ -160,7 +160,8 @@ export class Balancer {
       const overrides = configurations.properties(configResourceType.topic, topic);
       const isExcluded = excludedTopics.includes(topic) || (overrides.get("samsa.restore.unfinished") ?? "") !== "";
       return Array.from(partitions, ([partition, { replicas, isr, leader, addingReplicas, removingReplicas }]) => {
-        const isMoving = reassignments.has(`${topic}-${partition}`) || addingReplicas.length + removingReplicas.length > 0;
+        const isMoving =
+          reassignments.has(`${topic}-${partition}`) || addingReplicas.length + removingReplicas.length > 0;
         return {
           ...{ topic, partition, replicas, inSyncReplicas: isr, hasLeader: leader !== noLeader },
           isTiered: isTiered(overrides),
@@ -185,7 +186,9 @@ export class Balancer {
     const options = { lostBrokers: this.#lostBrokers(load, nowMs), isHealingOnly, movesMax: batchMovesMax };
     const { moves, blocked } = planBalance({ ...load, brokers }, options);
     const [first] = blocked;
-    this.#logProblem(first && `Replicas of broker ${first.broker} cannot be replaced; samsa health shows what is missing`);
+    this.#logProblem(
+      first && `Replicas of broker ${first.broker} cannot be replaced; samsa health shows what is missing`,
+    );
     if (moves.length === 0) return false;
     // In-sync followers of a throttled partition use up the rate, too.
     const traffic = load.partitions
@@ -209,8 +212,11 @@ export class Balancer {
 
   async #supervise(batch: BalancerBatch, load: MeasuredLoad, reassignments: ReadonlyMap<string, Reassignment>) {
     const copies = batch.moves.flatMap((move) => {
-      const { replicas = [], addingReplicas = [], removingReplicas = [] } =
-        reassignments.get(`${move.topic}-${move.partition}`) ?? {};
+      const {
+        replicas = [],
+        addingReplicas = [],
+        removingReplicas = [],
+      } = reassignments.get(`${move.topic}-${move.partition}`) ?? {};
       return isMoveInProgress(move, replicas, removingReplicas) ? [{ move, targets: addingReplicas }] : [];
     });
     if (copies.length === 0) {
@@ -229,12 +235,14 @@ export class Balancer {
   /** Returns why the copy to the target cannot complete; undefined if it can. */
   #failureOf(move: PartitionMove, target: number, load: MeasuredLoad): string | undefined {
     if (this.#image().cluster.broker(target)?.fenced !== false) return `broker ${target} is offline`;
-    if ((load.brokers.find(({ id }) => id === target)?.space?.usableBytes ?? 0) < 0) return `broker ${target} has no room`;
+    if ((load.brokers.find(({ id }) => id === target)?.space?.usableBytes ?? 0) < 0)
+      return `broker ${target} has no room`;
     const nowMs = this.#world.clock.monotonicMs();
     const name = `${move.topic}-${move.partition} ${target}`;
     const missingBytes = load.missingBytes(move, target);
     const best = this.#progress.get(name);
-    if (best === undefined || missingBytes < best.missingBytes) this.#progress.set(name, { missingBytes, sinceMs: nowMs });
+    if (best === undefined || missingBytes < best.missingBytes)
+      this.#progress.set(name, { missingBytes, sinceMs: nowMs });
     else if (nowMs - best.sinceMs > stalledMs) {
       this.#avoidedUntilMs.set(target, nowMs + stalledMs);
       return `broker ${target} does not catch up`;

@@ -41,7 +41,9 @@ export class BatchRequests {
     const response = await this.#controller.listPartitionReassignments({ timeoutMs, topics: null }, { apiVersion: 0 });
     check("ListPartitionReassignments", [response]);
     return new Map(
-      response.topics.flatMap(({ name, partitions }) => partitions.map((each) => [`${name}-${each.partitionIndex}`, each])),
+      response.topics.flatMap(({ name, partitions }) =>
+        partitions.map((each) => [`${name}-${each.partitionIndex}`, each]),
+      ),
     );
   }
 
@@ -63,14 +65,19 @@ export class BatchRequests {
 
   /** Elects the new preferred leaders, and removes the batch. */
   async finish({ moves, throttles }: BalancerBatch): Promise<void> {
-    const done = moves.filter((move) => move.after[0] !== move.before[0] && this.#replicasOf(move) === move.after.join());
+    const done = moves.filter(
+      (move) => move.after[0] !== move.before[0] && this.#replicasOf(move) === move.after.join(),
+    );
     const topicPartitions = Array.from(
       Map.groupBy(done, ({ topic }) => topic),
       ([topic, ofTopic]) => ({ topic, partitions: ofTopic.map(({ partition }) => partition) }),
     );
     // If an election fails, the controller's periodic one repeats it.
     if (done.length > 0)
-      await this.#controller.electLeaders({ electionType: preferredElection, topicPartitions, timeoutMs }, { apiVersion: 2 });
+      await this.#controller.electLeaders(
+        { electionType: preferredElection, topicPartitions, timeoutMs },
+        { apiVersion: 2 },
+      );
     await this.#alterConfigs([
       { type: "broker", name: "", key: balancerBatchKey, value: null, operation: operation.delete },
       ...throttles.flatMap((throttle) => this.#removalOf(throttle)),
@@ -130,7 +137,10 @@ export class BatchRequests {
       resourceName: ofResource[0]?.name ?? "",
       configs: ofResource.map((each) => ({ name: each.key, configOperation: each.operation, value: each.value })),
     }));
-    const response = await this.#controller.incrementalAlterConfigs({ resources, validateOnly: false }, { apiVersion: 1 });
+    const response = await this.#controller.incrementalAlterConfigs(
+      { resources, validateOnly: false },
+      { apiVersion: 1 },
+    );
     check("IncrementalAlterConfigs", response.responses);
   }
 

@@ -20,7 +20,16 @@ async function withCluster(
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
   await cluster.settle(async () => {
     await start(cluster);
-    await kafka.admin().topics.create([{ name: "t", assignments: [[1, 2, 3], [2, 3, 1], [3, 1, 2]] }]);
+    await kafka.admin().topics.create([
+      {
+        name: "t",
+        assignments: [
+          [1, 2, 3],
+          [2, 3, 1],
+          [3, 1, 2],
+        ],
+      },
+    ]);
     await body(cluster, kafka);
     await kafka.close();
     for (const id of cluster.ids) cluster.kill(id);
@@ -85,12 +94,19 @@ test("a living broker whose advertised port refuses the controller is not fenced
       if (change === unchanged) connections.push(connection);
       return connection;
     };
-    return { ...world, network: { connect, listen: network.listen.bind(network), addressOf: network.addressOf.bind(network) } };
+    return {
+      ...world,
+      network: { connect, listen: network.listen.bind(network), addressOf: network.addressOf.bind(network) },
+    };
   };
   const unchanged = (port: number) => port;
   const blocked = (port: number) => (port === clientPort && ++probes > 0 ? 1 : port);
   const start = async (cluster: TestCluster) => {
-    await Promise.all([cluster.startIn(withConnect(blocked), 4), cluster.startIn(withConnect(unchanged), 1), cluster.start([2, 3])]);
+    await Promise.all([
+      cluster.startIn(withConnect(blocked), 4),
+      cluster.startIn(withConnect(unchanged), 1),
+      cluster.start([2, 3]),
+    ]);
   };
   return withCluster(
     separate,

@@ -14,7 +14,9 @@ export async function refusesConnections(
 ): Promise<boolean> {
   const ofBroker = cluster.broker(nodeId)?.endPoints.find(({ name }) => name === interBrokerListenerName);
   if (ofBroker === undefined) return false;
-  const ofController = cluster.controllers.get(nodeId)?.endPoints.find(({ name }) => name === controllerListenerNames[0]);
+  const ofController = cluster.controllers
+    .get(nodeId)
+    ?.endPoints.find(({ name }) => name === controllerListenerNames[0]);
   return (await isRefused(world, ofBroker)) && (ofController === undefined || isRefused(world, ofController));
 }
 

@@ -16,8 +16,12 @@ export class ReplicationQuota {
     this.#clock = clock;
   }
 
+  /** The new rate also applies to the bytes that have exceeded the old one. */
   set rate(bytesPerSecond: number) {
-    this.#bytesPerSecond = Math.max(1, bytesPerSecond);
+    const next = Math.max(1, bytesPerSecond);
+    if (next !== this.#bytesPerSecond && this.isExceeded)
+      this.#paidAtMs = this.#clock.monotonicMs() + (this.leftMs * this.#bytesPerSecond) / next;
+    this.#bytesPerSecond = next;
   }
 
   get isExceeded(): boolean {

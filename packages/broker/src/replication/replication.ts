@@ -19,6 +19,9 @@ import { ReplicaFetcher, type ReplicaFetcherContext, type ReplicaFetchSettings }
 import { ReplicationQuota } from "./replication-quota.ts";
 import { ThrottledReplicas } from "./throttled-replicas.ts";
 
+/** A throttled follower waits at most this long before it checks whether the throttle was raised or removed. */
+const throttleCheckMs = 1000;
+
 export interface ReplicationOptions {
   readonly world: World;
   readonly nodeId: number;
@@ -157,7 +160,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
 
   throttledMs(partition: Partition): number {
     if (!this.#followerQuota.isExceeded || !this.#counts("follower", partition)) return 0;
-    return partition.isInSync(this.nodeId) ? 0 : this.#followerQuota.leftMs;
+    return partition.isInSync(this.nodeId) ? 0 : Math.min(this.#followerQuota.leftMs, throttleCheckMs);
   }
 
   received(partition: Partition, bytes: number): void {

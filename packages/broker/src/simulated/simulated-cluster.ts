@@ -110,7 +110,8 @@ export class SimulatedCluster {
     const world = around(this.simulation.world(hostOf(id)));
     const config = this.configOf(id);
     const initialVoters = this.#replaced.has(id) ? [] : this.#initialVoters;
-    if (!this.#formatted.has(id)) await formatSimulatedNode(world, config, { clusterId: this.clusterId, initialVoters });
+    if (!this.#formatted.has(id))
+      await formatSimulatedNode(world, config, { clusterId: this.clusterId, initialVoters });
     this.#formatted.add(id);
     const pool = createBufferPool({ bytesMax: pooledBytesMax, poison: true });
     const node = await createNode(world, config, { pool });

@@ -64,7 +64,9 @@ export async function removeNode(removal: Removal): Promise<void> {
   const hint = broker?.isOnline ? " Stop it: at its next start it would join again as an empty broker." : "";
   print(terminal, options, { id }, () => `Node ${id} is removed.${hint}\n`);
   if (losesVote && voters.length === 3)
-    terminal.writeMessage("Two voters remain, and the quorum needs both. Add one with samsa start --join --controller.");
+    terminal.writeMessage(
+      "Two voters remain, and the quorum needs both. Add one with samsa start --join --controller.",
+    );
 }
 
 /** Returns whether the vote can be removed. */
@@ -135,7 +137,8 @@ async function planDrain({ admin, id, options }: Removal): Promise<PartitionChan
     const { replicas, adding } = inProgress.get(name) ?? { ...described, adding: [] as readonly number[] };
     if (!replicas.includes(id)) return [];
     if (!hasLeader && options.force === true) return [];
-    if (!hasLeader) throw new StartError(refusalOf({ topic, partition, broker: id, bytes: 0, missing: "leader" }, load));
+    if (!hasLeader)
+      throw new StartError(refusalOf({ topic, partition, broker: id, bytes: 0, missing: "leader" }, load));
     const after = (targets.get(name) ?? []).filter((each) => each !== id);
     if (after.length === 0) return [];
     const before = replicas.filter((each) => !adding.includes(each));
@@ -148,7 +151,9 @@ function withoutSurplusReplicas(load: ClusterLoad, id: number, { replicationFact
   if (replicationFactor === undefined) return load;
   if (replicationFactor < 1) throw new StartError("A partition needs at least one replica.");
   const partitions = load.partitions.map((each) =>
-    each.replicas.length > replicationFactor ? { ...each, replicas: each.replicas.filter((other) => other !== id) } : each,
+    each.replicas.length > replicationFactor
+      ? { ...each, replicas: each.replicas.filter((other) => other !== id) }
+      : each,
   );
   return { ...load, partitions };
 }

@@ -26,7 +26,11 @@ export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: false });
   command
     .option("--id <broker>", "remove, unregister: the id of the node", parseWholeNumber)
-    .option("--replication-factor <number>", "remove: do not replace replicas of partitions that keep this many", parseWholeNumber)
+    .option(
+      "--replication-factor <number>",
+      "remove: do not replace replicas of partitions that keep this many",
+      parseWholeNumber,
+    )
     .option("--throttle <bytes>", "remove: the maximum rate of copying from and to each broker", parseWholeNumber)
     .option("--force", "remove, unregister: although the quorum may end, or partitions lose replicas or leaders")
     .option("--yes", "remove: start without confirmation")

@@ -98,7 +98,9 @@ function status(quorum: Quorum): string {
     ...followers.map(({ logEndOffset }) => (leader?.logEndOffset ?? logEndOffset) - logEndOffset),
   );
   const ids = (replicas: Quorum["voters"]) =>
-    replicas.length === 0 ? "none" : replicas.map((each) => `${each.id}${isSilent(each) ? " (not fetching)" : ""}`).join(", ");
+    replicas.length === 0
+      ? "none"
+      : replicas.map((each) => `${each.id}${isSilent(each) ? " (not fetching)" : ""}`).join(", ");
   const lines = { LeaderId: leaderId, LeaderEpoch: leaderEpoch, HighWatermark: highWatermark, MaxFollowerLag: lag };
   const width = "MaxFollowerLag:".length;
   return Object.entries({ ...lines, Voters: ids(voters), Observers: ids(observers) })

@@ -18,7 +18,11 @@ const clearToLineEnd = "\x1b[K";
 export async function watchReassignment(
   terminal: Terminal,
   admin: Admin,
-  { changes, isShown, endsIfOffline = false }: { readonly changes: readonly PartitionChange[]; readonly isShown: boolean; readonly endsIfOffline?: boolean },
+  {
+    changes,
+    isShown,
+    endsIfOffline = false,
+  }: { readonly changes: readonly PartitionChange[]; readonly isShown: boolean; readonly endsIfOffline?: boolean },
 ): Promise<boolean> {
   const interrupt = new AbortController();
   const ignoreInterrupts = terminal.onInterrupt(() => interrupt.abort());

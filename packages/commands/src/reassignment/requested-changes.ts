@@ -169,7 +169,11 @@ function allowedBrokers(brokers: ClusterLoad["brokers"], options: TargetOptions)
   const hasRacks = disableRackAware !== true && brokers.every(({ rack }) => rack !== null);
   return brokers
     .filter(({ id }) => ids.includes(id) && !removeBroker.includes(id))
-    .map(({ id, rack, machine, isCordoned }) => ({ id, rack: hasRacks ? rack : machine, isCordoned: isCordoned && list === undefined }));
+    .map(({ id, rack, machine, isCordoned }) => ({
+      id,
+      rack: hasRacks ? rack : machine,
+      isCordoned: isCordoned && list === undefined,
+    }));
 }
 
 function checkBrokers(ids: readonly number[], brokers: readonly { readonly id: number }[]): void {

@@ -221,7 +221,9 @@ async function protectFromBalancer({ terminal, admin, options }: Run, { brokers 
     );
   }
   if (emptied.length === 0 && (options.brokers ?? options.removeBroker ?? options.reassignmentJsonFile) !== undefined)
-    terminal.writeMessage("The balancer may move these replicas again, unless samsa.balancer.excluded.topics names their topics.");
+    terminal.writeMessage(
+      "The balancer may move these replicas again, unless samsa.balancer.excluded.topics names their topics.",
+    );
 }
 
 async function moveBetweenDirectories(
@@ -249,7 +251,10 @@ async function refuseAnother({ admin, options }: Run): Promise<void> {
   const balancer = await describeBalancer(admin);
   const others = inProgress.filter((each) => balancerMoveOf(balancer, each) === undefined).map(partitionName);
   // The balancer may have finished a batch in between.
-  if (others.length > 0 && (await admin.partitions.reassignments()).some((each) => others.includes(partitionName(each))))
+  if (
+    others.length > 0 &&
+    (await admin.partitions.reassignments()).some((each) => others.includes(partitionName(each)))
+  )
     throw new StartError(
       "Other reassignments are in progress (samsa reassign list); use --additional to start this one as well.",
     );

@@ -14,6 +14,12 @@ export {
   type ClusterLoad,
   type PartitionLoad,
 } from "./cluster-load.ts";
-export { type BrokerReport, type DirectoryReport, type MeasuredLoad, measureLoad, type PartitionState } from "./measure-load.ts";
+export {
+  type BrokerReport,
+  type DirectoryReport,
+  type MeasuredLoad,
+  measureLoad,
+  type PartitionState,
+} from "./measure-load.ts";
 export { type BlockedMove, planBalance } from "./plan-balance.ts";
 export type { PartitionMove } from "./planned-cluster.ts";

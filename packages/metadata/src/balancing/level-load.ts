@@ -79,7 +79,8 @@ function bestPartition(from: Carrier, to: Carrier, kind: LoadKind): PlannedParti
     if (weight * differenceByWeightMin > difference) continue;
     const distance = Math.abs(difference / 2 - weight);
     const surplus = (from.countByTopic.get(partition.topic) ?? 0) - (to.countByTopic.get(partition.topic) ?? 0);
-    const isBetter = best === undefined || (distance === best.distance ? surplus > best.surplus : distance < best.distance);
+    const isBetter =
+      best === undefined || (distance === best.distance ? surplus > best.surplus : distance < best.distance);
     if (isBetter && kind.mayMove(partition, from.broker.id, to.broker)) best = { partition, distance, surplus };
   }
   return best?.partition;

@@ -23,7 +23,8 @@ function partitions(...all: (readonly [replicas: number[], more?: Partial<Partit
   }));
 }
 
-const shown = (moves: readonly PartitionMove[]) => moves.map((each) => `${each.partition} ${each.after} ${each.reason}`);
+const shown = (moves: readonly PartitionMove[]) =>
+  moves.map((each) => `${each.partition} ${each.after} ${each.reason}`);
 
 test("a lost replica is replaced on another machine, not on a cordoned or full broker", () => {
   const brokers = [
@@ -106,7 +107,8 @@ function afterMoves({ brokers, partitions: all }: ClusterLoad, moves: readonly P
     assert.equal(new Set(replicas).size, each.replicas.length);
     return { ...each, replicas, inSyncReplicas: replicas };
   });
-  const usedGib = (id: number) => moved.reduce((sum, each) => sum + (each.replicas.includes(id) ? each.bytes : 0), 0) / gib;
+  const usedGib = (id: number) =>
+    moved.reduce((sum, each) => sum + (each.replicas.includes(id) ? each.bytes : 0), 0) / gib;
   return { brokers: brokers.map((each) => ({ ...each, ...disk(100 - usedGib(each.id)) })), partitions: moved };
 }
 

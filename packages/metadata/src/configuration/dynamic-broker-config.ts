@@ -101,7 +101,10 @@ export function dynamicKeysError(changed: ReadonlyMap<string, string>, level: Dy
       "These security configs can be dynamically updated only per-listener using the listener prefix",
       names.filter((name) => listenerOnlyKeys.has(name)),
     ) ??
-    listed("These configs apply to the whole cluster, not to one broker", level === "per-broker" ? names.filter(isBalancerKey) : []) ??
+    listed(
+      "These configs apply to the whole cluster, not to one broker",
+      level === "per-broker" ? names.filter(isBalancerKey) : [],
+    ) ??
     Array.from(changed, ([name, text]) => balancerValueError(name, text)).find((each) => each !== undefined);
   if (error !== undefined) return error;
   for (const [name, text] of changed) {

@@ -55,7 +55,9 @@ export async function fenceIfKilled(options: EarlyFencingOptions, brokerId: numb
     if (state.heartbeats.hasFailedAlone(brokerId, sinceMs)) {
       const records = fenceRecords(state, broker);
       if (!records.some(isUncleanElection) && append(records))
-        logger.warn("Fencing a broker whose connection has closed and whose port refuses new ones", { broker: brokerId });
+        logger.warn("Fencing a broker whose connection has closed and whose port refuses new ones", {
+          broker: brokerId,
+        });
       return;
     }
     await pause(checkIntervalMs);

@@ -58,7 +58,8 @@ async function prepareOwnCluster(
     files: new Map(nodes.map(({ id, configFile }) => [id, configFile])),
     overrides,
     tablesLocation:
-      new Map(overrides).get(tablesLocationKey) ?? (common.settings.has(tablesLocationKey) ? undefined : defaultLocation),
+      new Map(overrides).get(tablesLocationKey) ??
+      (common.settings.has(tablesLocationKey) ? undefined : defaultLocation),
     allReady() {
       world.logger.info("All nodes are ready", { "bootstrap.servers": bootstrap, data: resolve(directory) });
       if (added.length === 0) return;
@@ -132,7 +133,11 @@ export async function runBrokers(
 }
 
 /** Only the first node has servers; they cover the whole cluster. Each node writes the tables whose topics it leads. */
-function serverArgs(isFirst: boolean, request: RequestedServers, tablesLocation: string | undefined): readonly string[] {
+function serverArgs(
+  isFirst: boolean,
+  request: RequestedServers,
+  tablesLocation: string | undefined,
+): readonly string[] {
   const isTablesFlag = isFirst && request.names.includes("tables");
   const location =
     tablesLocation === undefined || /^\w+:\/\//.test(tablesLocation) ? tablesLocation : resolve(tablesLocation);

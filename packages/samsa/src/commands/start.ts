@@ -68,7 +68,10 @@ export async function start(file: string | undefined, given: StartOptions): Prom
       return await runBrokers(file, { ...options, brokers }, request, logger);
     }
     if (join === undefined) return await runNode(file, options, run);
-    const [{ joinRequestOf }, { joinCluster }] = await Promise.all([import("./start-join.ts"), import("../start/join-cluster.ts")]);
+    const [{ joinRequestOf }, { joinCluster }] = await Promise.all([
+      import("./start-join.ts"),
+      import("../start/join-cluster.ts"),
+    ]);
     const joined = await joinCluster(createRealWorld({ logger }), joinRequestOf(file, { ...options, join }));
     return await runNode(joined, options, run);
   } catch (error) {

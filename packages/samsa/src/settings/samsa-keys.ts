@@ -55,7 +55,14 @@ const keys = new Map(numberKeys.map((definition) => [definition.key, definition]
 
 export const nodeKeys: readonly SettingKey[] = [
   ...numberKeys,
-  ...balancerKeys.filter(({ key }) => key === balancerEnableKey).map(({ key }) => ({ key, defaultValue: true, description: "Whether formatting enables [the balancer](../clusters.md#the-balancer) for a new cluster. Afterwards only the cluster-wide setting counts." })),
+  ...balancerKeys
+    .filter(({ key }) => key === balancerEnableKey)
+    .map(({ key }) => ({
+      key,
+      defaultValue: true,
+      description:
+        "Whether formatting enables [the balancer](../clusters.md#the-balancer) for a new cluster. Afterwards only the cluster-wide setting counts.",
+    })),
   { key: auditLevelKey, description: "The minimum level of the audit log; by default that of the node's log." },
 ];
 

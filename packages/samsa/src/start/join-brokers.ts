@@ -48,7 +48,8 @@ export function overridesOfBroker(
   count: number,
 ): JoinRequest["overrides"] {
   const ports = overrides.flatMap(([key, value]) => (key.endsWith("listeners") ? portsOf(value) : []));
-  const collides = (step: number) => ports.some((a) => ports.some((b) => a < b && (b - a) % step === 0 && b - a < step * count));
+  const collides = (step: number) =>
+    ports.some((a) => ports.some((b) => a < b && (b - a) % step === 0 && b - a < step * count));
   let step = 1;
   while (collides(step)) step++;
   const raised = (listeners: string) => listeners.replace(listenerPort, (_, port) => `:${Number(port) + index * step}`);

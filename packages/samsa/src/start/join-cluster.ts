@@ -114,7 +114,9 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
   if (request.isController) await refuseFixedVoters(admin);
   const registered = [...brokers, ...quorum.voters, ...quorum.observers].map(({ id }) => id);
   // An unregistered broker may still have replicas.
-  const assigned = (await admin.topics.list()).flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas));
+  const assigned = (await admin.topics.list()).flatMap(({ partitions }) =>
+    partitions.flatMap(({ replicas }) => replicas),
+  );
   const nodeId = Math.max(...registered, ...new Set(assigned), ...(request.siblings?.ids ?? [])) + 1;
   const controllerListener = controllers[0]?.name ?? "CONTROLLER";
   const broker = brokers.find(({ isFenced }) => !isFenced)?.id ?? nodeId;
@@ -132,7 +134,9 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
     ["controller.quorum.bootstrap.servers", controllers.map(({ address }) => address).join()],
     ["log.dirs", request.directories.join()],
     autoReplicationFactorSetting,
-    ...replicationSettings(new Set([...brokers.map(({ id }) => id), ...(request.siblings?.ids ?? []), nodeId]).size).filter(([key]) => key !== defaultFactorKey),
+    ...replicationSettings(
+      new Set([...brokers.map(({ id }) => id), ...(request.siblings?.ids ?? []), nodeId]).size,
+    ).filter(([key]) => key !== defaultFactorKey),
   ]);
   return { clusterId, settings };
 }

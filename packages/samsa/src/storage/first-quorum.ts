@@ -14,7 +14,10 @@ interface Server {
 }
 
 /** Returns the first of `controller.quorum.bootstrap.servers` that is not this node. */
-export async function otherController(config: BrokerConfig, addressesOf = resolvedAddresses): Promise<Server | undefined> {
+export async function otherController(
+  config: BrokerConfig,
+  addressesOf = resolvedAddresses,
+): Promise<Server | undefined> {
   for (const server of parseBootstrapServers(config.list("controller.quorum.bootstrap.servers")))
     if (server !== undefined && !(await isOwn(server, config, addressesOf))) return server;
   return undefined;

@@ -73,7 +73,9 @@ async function replicaCounts(): Promise<string> {
 async function throttles(): Promise<string[]> {
   const resources = [{ type: "topic", name: "orders" } as const, { type: "broker", name: "1" } as const];
   const configs = (await kafka.admin().configs.describe(resources)).flatMap((each) => each.configs ?? []);
-  return configs.filter(({ name, source }) => /throttled/.test(name) && /^DYNAMIC/.test(source)).map(({ name }) => name);
+  return configs
+    .filter(({ name, source }) => /throttled/.test(name) && /^DYNAMIC/.test(source))
+    .map(({ name }) => name);
 }
 
 async function configureBalancer(set: Record<string, string>): Promise<void> {
@@ -83,7 +85,8 @@ async function configureBalancer(set: Record<string, string>): Promise<void> {
 }
 
 const voters = async () => (await kafka.admin().cluster.quorum()).voters.map(({ id }) => id);
-const registered = async () => (await kafka.admin().cluster.describe({ includeFenced: true })).brokers.map(({ id }) => id);
+const registered = async () =>
+  (await kafka.admin().cluster.describe({ includeFenced: true })).brokers.map(({ id }) => id);
 
 test("start --join --brokers adds several brokers, of which one becomes a voter", async () => {
   await joinNodes("large", ["--brokers", "2", "--controller"], /now a voter/);

@@ -39,7 +39,10 @@ export interface YearOptions {
 }
 
 /** Rejects with the invariant that is violated. The first weeks have each kind of event once. */
-export function runYearScenario(seed: number, { weeks = 52, logger = silentLogger }: YearOptions = {}): Promise<object> {
+export function runYearScenario(
+  seed: number,
+  { weeks = 52, logger = silentLogger }: YearOptions = {},
+): Promise<object> {
   return new YearScenario(seed, logger).run(weeks);
 }
 
@@ -170,7 +173,10 @@ class YearScenario {
 
   async #check(kafka: Kafka): Promise<void> {
     const settings = [...this.#image.configurations.resources()]
-      .filter(({ resourceType, resourceName: name }) => resourceType !== configResourceType.broker || this.#brokers.includes(Number(name)))
+      .filter(
+        ({ resourceType, resourceName: name }) =>
+          resourceType !== configResourceType.broker || this.#brokers.includes(Number(name)),
+      )
       .flatMap(({ properties }) => [...properties.keys()]);
     assert.deepEqual(settings, [], "no throttle is left");
     for (const id of this.#brokers) assert(this.#replicasOn(id) > 0, `broker ${id} has replicas`);
@@ -178,9 +184,15 @@ class YearScenario {
     const count = (await kafka.admin().records.offsets(all, "latest")).reduce((sum, end) => sum + (end.offset ?? 0), 0);
     const log = await readUntil(kafka, topic, {}, ({ size }) => size === count);
     acknowledgedIsKept(this.#written.acknowledged, log, this.#written.sent);
-    const ends = await kafka.admin().records.offsets(all.map((each) => ({ ...each, topic: archive.name })), "latest");
+    const ends = await kafka.admin().records.offsets(
+      all.map((each) => ({ ...each, topic: archive.name })),
+      "latest",
+    );
     const expected = all.map(({ partition }) => archive.recordsOf(partition));
-    assert.deepEqual(ends.map(({ offset }) => offset), expected);
+    assert.deepEqual(
+      ends.map(({ offset }) => offset),
+      expected,
+    );
     const archived = await readUntil(kafka, archive.name, {}, ({ size }) => size === expected.reduce((a, b) => a + b));
     for (const [position, value] of archived) assert.equal(value.trim(), position);
   }

@@ -5,6 +5,7 @@
  * 3: types and documentation, in our own words; 4: flexible.
  */
 import { invalidTopicName, nodeConfiguration } from "@samsa/metadata";
+import { isBalancerKey } from "@samsa/metadata/balancing";
 import {
   type BrokerConfig,
   type ConfigScope,
@@ -16,7 +17,6 @@ import {
   describeGroupConfigs,
   describeTopicConfigs,
 } from "@samsa/metadata/configuration";
-import { isBalancerKey } from "@samsa/metadata/balancing";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
   type DescribeConfigsRequest,
