@@ -288,7 +288,14 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_CRASH_KILLS: "1000" },
     soak: true,
   },
-  { name: "long-year", needs: [], brokers: ["samsa"], file: "year", environment: { SAMSA_SEEDS: "10" }, soak: true },
+  {
+    name: "long-year",
+    needs: [],
+    brokers: ["samsa"],
+    file: "year",
+    environment: { SAMSA_SEEDS: "10" },
+    soak: true,
+  },
   {
     name: "long-returning-replicas",
     needs: [],

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { deleteRecordsRequest } from "@samsa/protocol/messages/delete-records-request";
 import { deleteRecordsResponse } from "@samsa/protocol/messages/delete-records-response";
@@ -13,6 +14,7 @@ import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch, readRecords, recordBatch } from "@samsa/protocol/records";
 import { batchOf } from "../node/test-node.ts";
+import { ReplicationQuota } from "./replication-quota.ts";
 import { contentOf, type TestBroker, TestCluster, topic, topicId } from "./test-cluster.ts";
 
 async function clusterOf(ids: readonly number[], options: { seed?: number; properties?: Record<string, string> } = {}) {
@@ -260,6 +262,14 @@ test("a consumer is redirected to the replica in its rack, which serves it up to
   await cluster.stop();
 });
 
+test("a raised throttle also applies to the bytes that have exceeded the old one", () => {
+  const quota = new ReplicationQuota(createSimulation({ seed: 1 }).world("host").clock);
+  quota.rate = 1;
+  quota.record(1000);
+  quota.rate = 1000;
+  assert.strictEqual(Math.round(quota.leftMs), 1000);
+});
+
 for (const role of ["leader", "follower"]) {
   test(`a throttled ${role} stays within its rate for a replica that is out of sync`, async () => {
     const rate = { [`${role}.replication.throttled.rate`]: "10000" };
@@ -275,6 +285,22 @@ for (const role of ["leader", "follower"]) {
     await cluster.until(() => cluster.partition().isr.includes(3));
     const tookMs = cluster.simulation.nowMs - beganMs;
     assert(tookMs > 5000 && tookMs < 30_000, `it took ${tookMs} ms`);
+    await cluster.stop();
+  });
+
+  test(`a ${role} continues at once when its throttle is removed`, async () => {
+    const cluster = await clusterOf([1, 2], { properties: { [`${role}.replication.throttled.rate`]: "1" } });
+    cluster.configure({ type: 2, name: topic }, `${role}.replication.throttled.replicas`, "*");
+    cluster.createTopic([1]);
+    await cluster.until(() => broker(cluster, 1).get() !== undefined);
+    for (let index = 0; index < 100; index++) await cluster.settle(produce(broker(cluster, 1), "x".repeat(1000)));
+    cluster.change(0, { replicas: [1, 2] });
+    const removedMs = cluster.simulation.nowMs + 3000;
+    await cluster.until(() => cluster.simulation.nowMs > removedMs);
+    assert.deepStrictEqual(cluster.partition().isr, [1]);
+    cluster.configure({ type: 2, name: topic }, `${role}.replication.throttled.replicas`, "");
+    await cluster.until(() => cluster.partition().isr.includes(2));
+    assert(cluster.simulation.nowMs - removedMs < 5000);
     await cluster.stop();
   });
 }
