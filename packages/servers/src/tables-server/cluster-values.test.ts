@@ -42,6 +42,8 @@ test("samsa.tables.registry takes precedence over the node's registry, which alo
   for (const setting of [undefined, "http://node-1:8081/", "http://localhost:8081"])
     assert.deepEqual(configuredRegistry(setting, own), { url, token: "secret" });
   assert.equal(configuredRegistry(undefined, undefined), undefined);
+  const inContext = configuredRegistry("http://localhost:8081/contexts/.team/", own);
+  assert.deepEqual(inContext, { url: `${url}/contexts/.team`, token: "secret" }, "the context is kept");
 });
 
 test("in a cluster without a registry, a record with a schema does not wait", async () => {

@@ -22,7 +22,9 @@ export function configuredRegistry(url: string | undefined, own: SiblingServer |
   if (url === undefined) return own && registryOptionsOf(own);
   const originOf = (text: string) => URL.parse(text)?.origin.replace("//localhost", "//127.0.0.1");
   const isOwn = own !== undefined && [own.url, own.publicUrl].some((each) => originOf(each) === originOf(url));
-  return isOwn ? registryOptionsOf(own) : { url };
+  if (!isOwn) return { url };
+  // The path may name a context, which has its own ids.
+  return { ...registryOptionsOf(own), url: own.url + new URL(url).pathname.replace(/\/+$/, "") };
 }
 
 export function valueReaderForRegistry(options: RegistryOptions, world: World): ValueReader {
