@@ -2,6 +2,7 @@
 import { generateKeyPair, X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { promisify } from "node:util";
+import { realNowMs } from "@samsa/env";
 import forge from "node-forge";
 
 /** Both in PEM. */
@@ -42,8 +43,9 @@ export async function makeCertificate(request: CertificateRequest): Promise<Iden
   certificate.publicKey = forge.pki.publicKeyFromPem(publicKey);
   // The first byte is 1, because a set first bit would make the serial number negative.
   certificate.serialNumber = `01${forge.util.bytesToHex(forge.random.getBytesSync(serialBytes))}`;
-  certificate.validity.notBefore = new Date(Date.now() - earlierMs);
-  certificate.validity.notAfter = new Date(Date.now() + days * dayMs);
+  // Under a test's fake `Date`, TLS checks the real time, and the node's expiry warning checks the fake one.
+  certificate.validity.notBefore = new Date(realNowMs() - earlierMs);
+  certificate.validity.notAfter = new Date(Math.max(realNowMs(), Date.now()) + days * dayMs);
   const subject = [{ name: "commonName", value: name }];
   certificate.setSubject(subject);
   const authority = issuer === undefined ? certificate : forge.pki.certificateFromPem(issuer.cert);
