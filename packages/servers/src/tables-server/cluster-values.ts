@@ -18,7 +18,10 @@ const missingMs = 1000;
  * `url`, the value of `samsa.tables.registry`, takes precedence: in the node's own registry, the same ids belong to other
  * schemas. If it names that registry, the node logs in with its token.
  */
-export function configuredRegistry(url: string | undefined, own: SiblingServer | undefined): RegistryOptions | undefined {
+export function configuredRegistry(
+  url: string | undefined,
+  own: SiblingServer | undefined,
+): RegistryOptions | undefined {
   if (url === undefined) return own && registryOptionsOf(own);
   const originOf = (text: string) => URL.parse(text)?.origin.replace("//localhost", "//127.0.0.1");
   const isOwn = own !== undefined && [own.url, own.publicUrl].some((each) => originOf(each) === originOf(url));
