@@ -225,6 +225,7 @@ const suites: readonly Suite[] = [
   { name: "mirror-handover", needs: ["kafka-connect"], brokers: both },
   { name: "debezium-mariadb", needs: ["debezium", "mariadb"], brokers: ["samsa"] },
   { name: "debezium", needs: ["debezium", "postgres-server"], brokers: ["samsa"] },
+  { name: "health", needs: ["kafka"], brokers: ["samsa"] },
   { name: "mixed-cluster", needs: ["kafka"], brokers: ["samsa"] },
   { name: "cluster-kills", needs: ["kafka"], brokers: both },
   { name: "node-by-node", needs: ["kafka"], brokers: ["samsa"] },

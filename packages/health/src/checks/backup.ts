@@ -1,5 +1,6 @@
 /** The age of the last backup, and restores that have not finished. A cluster without any backup has no finding. */
 import { readableDuration } from "@samsa/env";
+import { lastBackupKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import type { ClusterState } from "../state/cluster-state.ts";
 import { type Finding, finding } from "./finding.ts";
 import { listed } from "./sentences.ts";
@@ -12,7 +13,7 @@ export function checkBackup(state: ClusterState): Finding[] {
 }
 
 function oldBackup({ clusterConfigs, nowMs }: ClusterState): Finding[] {
-  const lastBackupMs = Number(clusterConfigs.get("samsa.backup.last.timestamp"));
+  const lastBackupMs = Number(clusterConfigs.get(lastBackupKey));
   if (!(lastBackupMs > 0) || nowMs - lastBackupMs <= backupAgeMsMax) return [];
   return [
     finding("backup-old", "warning", {
@@ -24,7 +25,7 @@ function oldBackup({ clusterConfigs, nowMs }: ClusterState): Finding[] {
 }
 
 function unfinishedRestore({ topicConfigs }: ClusterState): Finding[] {
-  const topics = [...topicConfigs.keys()].filter((name) => topicConfigs.get(name)?.get("samsa.restore.unfinished"));
+  const topics = [...topicConfigs.keys()].filter((name) => topicConfigs.get(name)?.get(unfinishedRestoreKey));
   if (topics.length === 0) return [];
   return [
     finding("restore-unfinished", "critical", {

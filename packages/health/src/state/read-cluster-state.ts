@@ -6,6 +6,7 @@
 import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
 import { serversRequest, serversResponse } from "@samsa/client/connections";
 import { Deadline } from "@samsa/client/internals";
+import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import type {
   BrokerState,
   ClusterState,
@@ -23,7 +24,7 @@ export interface ReadStateOptions {
 const defaultNodeTimeoutMs = 5000;
 const serversApi = { request: serversRequest, response: serversResponse, highestVersion: 0 };
 const topicKeys = [
-  ...["min.insync.replicas", "cleanup.policy", "segment.bytes", "remote.storage.enable", "samsa.restore.unfinished"],
+  ...["min.insync.replicas", "cleanup.policy", "segment.bytes", "remote.storage.enable", unfinishedRestoreKey],
   ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
 ];
 /** Kafka's default of `transaction.max.timeout.ms`. A coordinator has aborted every older transaction. */
