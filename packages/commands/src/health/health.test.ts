@@ -63,6 +63,33 @@ fault("a killed broker is one finding, and cluster, log-dirs and topics show it 
   await cluster.start();
 });
 
+fault(
+  "for a lost broker, health names the broker and then the space that are missing, and the printed command removes it",
+  async (cluster) => {
+    await produce(cluster, "orders", 4);
+    cluster.kill(3);
+    await cluster.pause(10_000);
+    const [{ advice }] = await cluster.findings("node-down");
+    assert.match(advice, /No other broker can take 1 partition of orders: add one with --join\./);
+    cluster.filesOf(4).capacityBytes = 1_000_000;
+    await cluster.join(4);
+    assert.match(
+      (await cluster.findings("node-down"))[0].advice,
+      /No other broker has room for 9[\d.]+ KiB in 1 partition/,
+    );
+    cluster.filesOf(4).capacityBytes = 1e9;
+    const [finding] = await cluster.findings("node-down");
+    assert.match(finding.advice, /If it is lost for good, remove it:$/);
+    await cluster.follow(finding);
+  },
+);
+
+fault("a topic whose restore has not finished is reported", async (cluster) => {
+  await succeed(cluster, "configs alter topic orders samsa.restore.unfinished=backup");
+  assert.deepEqual((await cluster.findings("restore-unfinished"))[0].topics, ["orders"]);
+  await succeed(cluster, "configs alter topic orders --delete-config samsa.restore.unfinished");
+});
+
 fault("a broker that only the client cannot reach is reported without a command that removes it", async (cluster) => {
   cluster.simulation.network.partition("client", "node-3");
   const [{ cause, command }] = await cluster.findings("node-down");

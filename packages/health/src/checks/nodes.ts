@@ -3,6 +3,7 @@ import { KafkaError } from "@samsa/client";
 import { readableDuration } from "@samsa/env";
 import type { BrokerState, ClusterState, Quorum, QuorumReplica } from "../state/cluster-state.ts";
 import { type Finding, finding } from "./finding.ts";
+import { replacementObstacles } from "./replacement.ts";
 import { downBrokerIds, impactOn, quorumLagMs } from "./replicas.ts";
 import { listedNodes, topicsOf } from "./sentences.ts";
 
@@ -40,11 +41,12 @@ function nodeDown(state: ClusterState, { id, address, status }: BrokerState): Fi
   // Replicas are copied from their leaders, and only a fenced node is known to be down for everybody.
   if (status !== "fenced" || KafkaError.is(state.quorum) || hosted.some(({ leader }) => leader < 0))
     return finding("node-down", severity, { ...fields, advice: start });
-  const hasRoom = hosted.every(({ replicas }) => replicas.length <= state.brokers.length - down.length);
-  const first = hasRoom ? "" : "start another node with --join, because too few are left for its replicas, and ";
+  const obstacles = replacementObstacles(state, id);
+  const lost =
+    obstacles.length === 0 ? "remove it" : `its replicas need a target first. ${obstacles.join(" ")} Then remove it`;
   return finding("node-down", severity, {
     ...fields,
-    advice: `${start} If it is lost for good, ${first}remove it:`,
+    advice: `${start} If it is lost for good, ${lost}:`,
     command: `samsa cluster remove ${id}`,
   });
 }

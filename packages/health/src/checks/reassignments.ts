@@ -1,5 +1,6 @@
 /** Reassignments that cannot finish, and throttles that outlive theirs. */
 import { readableDuration } from "@samsa/env";
+import { balancerBatchKey } from "@samsa/metadata/balancing";
 import type { ClusterState, Reassignment } from "../state/cluster-state.ts";
 import { type Finding, finding } from "./finding.ts";
 import { downBrokerIds } from "./replicas.ts";
@@ -26,7 +27,7 @@ export function checkReassignments(state: ClusterState): Finding[] {
     if (reason === undefined) return [];
     return finding("reassignment-stalled", "warning", {
       cause: `The reassignment of ${listedPartitions(incoming)} to node ${id} cannot finish, because ${reason}.`,
-      advice: "Remove the cause, or cancel the reassignments:",
+      advice: "Remove the cause, or cancel all reassignments:",
       command: "samsa reassign cancel",
       nodes: [id],
       topics: topicsOf(incoming),
@@ -58,7 +59,7 @@ function hasThrottledReplicas({ topicConfigs }: ClusterState, topic: string): bo
 /** A throttle needs both a rate and replicas. It slows down every replica that has to catch up. */
 function forgottenThrottles(state: ClusterState): Finding[] {
   // The balancer sets its throttles before its reassignments begin, and removes them itself.
-  if (state.clusterConfigs.has("samsa.balancer.batch")) return [];
+  if (state.clusterConfigs.has(balancerBatchKey)) return [];
   const topics = [...state.topicConfigs.keys()].filter((topic) => hasThrottledReplicas(state, topic));
   const nodes = [...state.brokerConfigs.keys()].filter((id) =>
     rates.some((key) => rateOf(state, id, key) !== undefined),

@@ -14,6 +14,9 @@ export interface BrokerState {
   readonly id: number;
   /** `host:port`; undefined if only the assignments of partitions name the broker. */
   readonly address: string | undefined;
+  readonly rack?: string | null;
+  /** Brokers on one machine have the same. */
+  readonly machine?: string;
   /** `unreachable`: the controller has not fenced the broker, but it does not respond. */
   readonly status: "up" | "fenced" | "unreachable";
   /** Undefined for Apache Kafka, and without the permission to describe the cluster. */

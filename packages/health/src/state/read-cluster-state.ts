@@ -6,6 +6,7 @@
 import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
 import { serversRequest, serversResponse } from "@samsa/client/connections";
 import { Deadline } from "@samsa/client/internals";
+import { machineOf } from "@samsa/metadata/balancing";
 import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import type {
   BrokerState,
@@ -79,7 +80,15 @@ class StateReader {
       throw error;
     });
     const [brokers, topicConfigs] = await Promise.all([
-      Promise.all(registered.map((broker) => this.#broker(broker))),
+      Promise.all(
+        registered.map(
+          async (broker): Promise<BrokerState> => ({
+            ...(await this.#broker(broker)),
+            rack: broker.rack,
+            machine: machineOf([broker]),
+          }),
+        ),
+      ),
       this.#topicConfigs(topics.map(({ name }) => name)),
     ]);
     const partitions = topics.flatMap(({ name: topic, partitions: ofTopic }) => {

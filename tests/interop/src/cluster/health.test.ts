@@ -43,7 +43,12 @@ class Operator {
     for (;;) {
       const { output, stderr } = await callCommand({}, ["health", "--json", ...this.#connection]);
       assert(output.length > 0, stderr);
-      if (findingsIn(String(output)).map(({ code }) => code).join() === codes.join()) break;
+      if (
+        findingsIn(String(output))
+          .map(({ code }) => code)
+          .join() === codes.join()
+      )
+        break;
       assert(Date.now() < endMs, `expected [${codes}]: ${output}`);
       await pause(1000);
     }
@@ -51,7 +56,9 @@ class Operator {
   }
 
   async follow({ command }: Finding): Promise<string> {
-    const { stdout } = await run("sh", ["-c", command ?? assert.fail("the finding has no command")], { cwd: this.#cwd });
+    const { stdout } = await run("sh", ["-c", command ?? assert.fail("the finding has no command")], {
+      cwd: this.#cwd,
+    });
     return stdout.toString();
   }
 }
@@ -82,7 +89,15 @@ test("a development node with servers is healthy, and its failed work is reporte
     ...["log.dirs=data", "samsa.connect.port=0", "samsa.sql.port=0", "samsa.tables.port=0"],
     "auto.create.topics.enable=false",
   ];
-  await start(["--connect", "--files", "files", "--sql", "--tables", "lake", ...settings.flatMap((each) => ["--override", each])]);
+  await start([
+    "--connect",
+    "--files",
+    "files",
+    "--sql",
+    "--tables",
+    "lake",
+    ...settings.flatMap((each) => ["--override", each]),
+  ]);
   const operator = new Operator(["--bootstrap-server", `127.0.0.1:${port}`], cwd);
   await using kafka = new Kafka({ brokers: `127.0.0.1:${port}`, logger: silentLogger });
   const [admin, producer] = [kafka.admin(), kafka.producer()];
@@ -90,7 +105,15 @@ test("a development node with servers is healthy, and its failed work is reporte
   await operator.finds();
 
   await t.test("a connector that has failed on a record", async () => {
-    await operator.samsa(["connect", "add", "copy", "file-sink", "file=copy.jsonl", "topics=orders", "value.converter=json"]);
+    await operator.samsa([
+      "connect",
+      "add",
+      "copy",
+      "file-sink",
+      "file=copy.jsonl",
+      "topics=orders",
+      "value.converter=json",
+    ]);
     await producer.send("orders", { value: "{no JSON" });
     const finding = await operator.finds("connector-failed");
     assert.match(finding.cause, /^The connector copy has failed: .*orders/);
@@ -182,7 +205,10 @@ test("health and --without work with Apache Kafka as the active controller, and 
   assert.equal(await operator.samsa(["health", "--without", "2"]), "Node 2 may stop.\n");
   await broker.stop();
   assert.match((await operator.finds("node-down")).cause, /^Node 2 .* is down/);
-  assert.match(await operator.samsa(["health", "--without", "1"], [1]), /orders would have no leader. Not in sync: node 2/);
+  assert.match(
+    await operator.samsa(["health", "--without", "1"], [1]),
+    /orders would have no leader. Not in sync: node 2/,
+  );
   broker = await startBroker("samsa", joining);
   assert.match(await operator.samsa(["health", "--without", "1", "--wait"]), /^Node 1 may stop, with these effects/);
   await controller.kill();

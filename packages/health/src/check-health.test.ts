@@ -1,10 +1,10 @@
-/** The rule for stopping nodes, and the checks of the quorum that need a dynamic one, on states written by hand. */
+/** The rule for stopping nodes, and findings that no simulated fault causes, on states written by hand. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KafkaError } from "@samsa/client";
-import { checkHealth } from "../check-health.ts";
-import type { ClusterState, PartitionState, Quorum } from "../state/cluster-state.ts";
-import { checkNodeStop } from "./node-stop.ts";
+import { checkHealth } from "./check-health.ts";
+import { checkNodeStop } from "./checks/node-stop.ts";
+import type { ClusterState, PartitionState, Quorum } from "./state/cluster-state.ts";
 
 const nowMs = 1_000_000;
 
@@ -77,5 +77,20 @@ test("a voter whose id fetches from another directory is reported as replaced", 
   assert.deepEqual(
     checkHealth(stateWith({ quorum })).map(({ code, command }) => [code, command]),
     [["voter-replaced", "samsa quorum remove-controller 3 --controller-directory-id=old"]],
+  );
+});
+
+test("an expired certificate and a failed server are critical, and a console without its port is no finding", () => {
+  const health = { disks: [], remoteStorage: null, certificates: [{ listener: "USERS", expiresMs: nowMs - 60_000 }] };
+  const servers = ["console", "sql"].map(
+    (name) => ({ name, state: "failed", url: null, requiresLogin: false }) as const,
+  );
+  const brokers = [{ id: 1, address: undefined, status: "up", health, servers } as const];
+  assert.deepEqual(
+    checkHealth(stateWith({ brokers })).map(({ severity, cause }) => `${severity}: ${cause}`),
+    [
+      "critical: The certificate of USERS on node 1 expired 1 min ago, so new connections fail.",
+      "critical: The server sql of node 1 has failed.",
+    ],
   );
 });

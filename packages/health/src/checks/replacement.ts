@@ -1,0 +1,39 @@
+/** What the cluster lacks to replace the replicas of a broker, according to the balancer's planner. */
+import { readableSize } from "@samsa/env";
+import { type BlockedMove, measureLoad, planBalance } from "@samsa/metadata/balancing";
+import type { ClusterState } from "../state/cluster-state.ts";
+import { listedPartitions } from "./sentences.ts";
+
+/** Returns one sentence for each thing that is missing; none if all replicas can be copied elsewhere. */
+export function replacementObstacles(state: ClusterState, brokerId: number): string[] {
+  const { blocked } = planBalance(loadOf(state), { lostBrokers: [brokerId], isHealingOnly: true });
+  return Array.from(
+    Map.groupBy(blocked, ({ missing }) => missing),
+    ([missing, moves]) => sentenceOf(missing, moves),
+  );
+}
+
+function sentenceOf(missing: BlockedMove["missing"], moves: readonly BlockedMove[]): string {
+  const partitions = listedPartitions(moves);
+  if (missing === "leader") return `No leader is left from which ${partitions} could be copied.`;
+  if (missing === "broker") return `No other broker can take ${partitions}: add one with --join.`;
+  const bytes = moves.reduce((sum, move) => sum + move.bytes, 0);
+  return `No other broker has room for ${readableSize(bytes)} in ${partitions}: add a broker, or enlarge a disk.`;
+}
+
+function loadOf({ brokers, partitions, logDirectories, brokerConfigs, topicConfigs }: ClusterState) {
+  const reports = brokers.map(({ id, rack = null, machine = `node ${id}`, status }) => {
+    const known = logDirectories.get(id)?.flatMap((directory) => (directory.error === undefined ? [directory] : []));
+    const unknown = [{ totalBytes: -1, usableBytes: -1, isCordoned: false, replicas: [] }];
+    const remoteStorage = brokerConfigs.get(id)?.find(({ name }) => name === "remote.log.storage.system.enable");
+    const directories = status === "up" ? (known ?? unknown) : undefined;
+    return { id, rack, machine, directories, hasRemoteStorage: remoteStorage?.value === "true" };
+  });
+  const states = partitions.map((each) => ({
+    ...each,
+    hasLeader: each.leader >= 0,
+    isTiered: topicConfigs.get(each.topic)?.get("remote.storage.enable") === "true",
+    mobility: "movable" as const,
+  }));
+  return measureLoad(reports, states);
+}
