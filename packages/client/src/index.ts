@@ -5,9 +5,17 @@ export { type Logger, silentLogger } from "@samsa/env";
 export type { Admin, AdminOptions } from "./admin/admin.ts";
 export type { OffsetResetTarget, PlannedOffset } from "./admin/groups/offset-plan.ts";
 export type { OnMissing, Outcome } from "./admin/requests/requests.ts";
+export type { CustomLogin, SaslExchange } from "./connections/sasl/authenticator.ts";
 export type { ConsumedRecord } from "./consumer/consumed-record.ts";
 export type { Consumer, PartitionLag } from "./consumer/consumer.ts";
 export type { BadRecord, ConsumerOptions, DeletedRecords } from "./consumer/consumer-options.ts";
+export type {
+  CustomAssignorGroup,
+  CustomAssignorMember,
+  CustomAssignor,
+  GroupAssignment,
+} from "./consumer/group/classic/assignors/custom-assignor.ts";
+export type { GroupJoin } from "./consumer/group/membership.ts";
 export type { OffsetGoal, OwnHeader } from "./deprecated.ts";
 export type {
   ClientConnectionEvent,

@@ -27,7 +27,7 @@ export {
   secretText,
   text,
 } from "./check-options.ts";
-export type { Cluster } from "./cluster/cluster.ts";
+export type { Cluster, Target } from "./cluster/cluster.ts";
 export type { TopicInfo } from "./cluster/cluster-metadata.ts";
 export { Deadline } from "./cluster/deadline.ts";
 export { describeTlsError } from "./connections/connection-errors.ts";
@@ -54,6 +54,9 @@ export { type CommittedOffset, commitOffsets, committedOffsets } from "./offsets
 export { offsetsForTimestamp, specialTimestamp } from "./offsets/list-offsets.ts";
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
+export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
+export type { UnitRecord } from "./producer/placing/encoded-record.ts";
+export type { BatchSettings } from "./producer/sending/producer-batch.ts";
 export { kafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
 export { prepareRecord, recordOriginOf } from "./values/prepare-record.ts";

@@ -1,5 +1,5 @@
 /** The options of a client: how it reaches its cluster. */
-import { type Logger, silentLogger, type TlsOptions, type World } from "@samsa/env";
+import { type Logger, type SocketFactory, silentLogger, type TlsOptions, type World } from "@samsa/env";
 import {
   anyOfRules,
   atLeast,
@@ -17,7 +17,8 @@ import {
   secretText,
   text,
 } from "./check-options.ts";
-import type { PasswordLogin, RenewedLogin, SaslOptions, TokenLogin } from "./connections/sasl/authenticator.ts";
+import type { CustomLogin, PasswordLogin, RenewedLogin, SaslOptions, TokenLogin } from "./connections/sasl/authenticator.ts";
+import type { ClientRequestEvent } from "./diagnostics/channels.ts";
 import { KafkaError } from "./kafka-error.ts";
 
 export interface KafkaOptions {
@@ -27,12 +28,21 @@ export interface KafkaOptions {
    * brokers directly, use the URL of a gateway: `wss://shop.example.org/kafka`.
    */
   readonly brokers: string | readonly string[];
+  /**
+   * Returns the current addresses of brokers, for clusters whose addresses change. It is called whenever the client has
+   * no connection to any broker, and its result replaces `brokers`.
+   */
+  readonly resolveBrokers?: () => readonly string[] | Promise<readonly string[]>;
   /** The name of this client in the brokers' logs. */
   readonly clientId?: string;
   /** `true` connects over TLS. An object can have the trusted CA and the client's own certificate. */
   readonly tls?: boolean | TlsOptions;
   /** The credentials for SASL authentication. */
-  readonly sasl?: SaslOptions;
+  readonly sasl?: SaslOptions | CustomLogin;
+  /** Opens the sockets to brokers, for example through a proxy. It is responsible for TLS, too. */
+  readonly createSocket?: SocketFactory;
+  /** Called when a request of this client has completed or has failed. */
+  readonly onRequest?: (event: ClientRequestEvent) => void;
   /** The default timeout of a call, including all retries; 30 seconds by default. */
   readonly timeoutMs?: number;
   /** The timeout of a single request to a broker; 30 seconds by default. */
@@ -57,9 +67,12 @@ export interface KafkaOptions {
 
 const rules: OptionRules<KafkaOptions> = {
   brokers: required(anyOfRules('a broker address such as "localhost:9092", or a list of them', text, listOf(text))),
+  resolveBrokers: callback,
   clientId: text,
   tls: anyOfRules("true, false, or { ca, cert, key, servername }", flag, object),
   sasl: object,
+  createSocket: callback,
+  onRequest: callback,
   timeoutMs: atLeast(0),
   requestTimeoutMs: atLeast(1),
   connectTimeoutMs: atLeast(1),
@@ -103,13 +116,15 @@ const tokenRules: OptionRules<TokenLogin> = {
   extensions: object,
 };
 
+const customRules: OptionRules<CustomLogin> = { mechanism: required(text), authenticate: required(callback) };
+
 const defaults = { timeoutMs: 30_000, requestTimeoutMs: 30_000, connectTimeoutMs: 10_000, metadataAgeMsMax: 300_000 };
 
 /** The options with their defaults filled in. */
 export interface KafkaSettings {
   readonly clientId: string;
   readonly tls: TlsOptions | undefined;
-  readonly sasl: SaslOptions | undefined;
+  readonly sasl: SaslOptions | CustomLogin | undefined;
   readonly timeoutMs: number;
   readonly requestTimeoutMs: number;
   readonly connectTimeoutMs: number;
@@ -126,7 +141,10 @@ export function kafkaSettings(options: KafkaOptions, logger: Logger): KafkaSetti
   const tlsOptions = isEncrypted ? (tls === true ? {} : tls) : undefined;
   // Node has more TLS options than these. They are passed on without a check.
   if (tlsOptions !== undefined) checkOptions("new Kafka, tls", tlsOptions, tlsRules, silentLogger);
-  if (sasl?.mechanism === "OAUTHBEARER") checkOptions("new Kafka, sasl", sasl, tokenRules, logger);
+  if (options.createSocket && (isEncrypted || options.world))
+    throw new KafkaError("BAD_OPTION", "new Kafka: createSocket cannot be combined with tls or world");
+  if (sasl && "authenticate" in sasl) checkOptions("new Kafka, sasl", sasl, customRules, logger);
+  else if (sasl?.mechanism === "OAUTHBEARER") checkOptions("new Kafka, sasl", sasl, tokenRules, logger);
   else if (sasl && "credentials" in sasl) checkOptions("new Kafka, sasl", sasl, renewedRules, logger);
   else if (sasl) checkOptions("new Kafka, sasl", sasl, passwordRules, logger);
   return {

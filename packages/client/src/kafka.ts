@@ -12,13 +12,13 @@ import type { AdminOptions } from "./admin/admin.ts";
 import { setCallWarningLogger } from "./check-calls.ts";
 import { Cluster } from "./cluster/cluster.ts";
 import { type CallOptions, Deadline } from "./cluster/deadline.ts";
-import { parseBrokers } from "./connections/broker-address.ts";
+import { bootstrapResolver, parseBrokers } from "./connections/broker-address.ts";
 import { Connections } from "./connections/connections.ts";
 import { authenticator } from "./connections/sasl/authenticator.ts";
 import { loggerOf } from "./console-logger.ts";
 import { Consumer } from "./consumer/consumer.ts";
 import { checkedConsumerOptions } from "./consumer/consumer-option-rules.ts";
-import type { BadRecord, ConsumerOptions } from "./consumer/consumer-options.ts";
+import type { BadRecord, ConsumerOptions, ConsumerSettings } from "./consumer/consumer-options.ts";
 import { consumerSettings } from "./consumer/consumer-options.ts";
 import { DeadLetters, deadLetterProducerOptions } from "./consumer/dead-letters.ts";
 import type { GroupMemberOptions } from "./consumer/group/classic/group-member.ts";
@@ -27,7 +27,7 @@ import { ClientActivity } from "./diagnostics/activity.ts";
 import { KafkaError } from "./kafka-error.ts";
 import { type KafkaOptions, type KafkaSettings, kafkaSettings } from "./kafka-options.ts";
 import type { FencedWriterOptions } from "./producer/fenced-writer.ts";
-import type { ProducerOptions } from "./producer/producer-options.ts";
+import type { ProducerOptions, SendingLimits } from "./producer/producer-options.ts";
 import { type ShareConsumerOptions, shareConsumerSettings } from "./share-consumer/share-consumer-options.ts";
 import { either, type ValueType } from "./values/value-type.ts";
 
@@ -81,9 +81,9 @@ export class Kafka {
     setCallWarningLogger(this.#logger, this);
     this.#settings = kafkaSettings(options, this.#logger);
     const { sasl, metadataAgeMsMax, allowAutoTopicCreation } = this.#settings;
-    const world = options.world ?? createRealWorld({ logger: this.#logger });
+    const world = options.world ?? createRealWorld({ logger: this.#logger, createSocket: options.createSocket });
     const bootstrap = parseBrokers(options.brokers, this.#settings.tls);
-    this.#activity = new ClientActivity(this.#settings.clientId, world.clock, this.#logger);
+    this.#activity = new ClientActivity(this.#settings.clientId, world.clock, this.#logger, options.onRequest);
     this.#connections = new Connections(world, {
       ...this.#settings,
       activity: this.#activity,
@@ -96,6 +96,7 @@ export class Kafka {
       activity: this.#activity,
       connections: this.#connections,
       bootstrap,
+      resolveBootstrap: bootstrapResolver(options, bootstrap, this.#settings.tls),
       metadataAgeMsMax,
       allowAutoTopicCreation,
     });
@@ -126,6 +127,14 @@ export class Kafka {
   producer<Key = string | Uint8Array | null, Value = string | Uint8Array | null>(
     options: ProducerOptions<Key, Value> = {},
   ): Producer<Key, Value> {
+    return this.limitedProducer(options, undefined);
+  }
+
+  /** @internal */
+  limitedProducer<Key, Value>(
+    options: ProducerOptions<Key, Value>,
+    limits: SendingLimits | undefined,
+  ): Producer<Key, Value> {
     const { requestTimeoutMs, timeoutMs } = this.#settings;
     const number = ++this.#numbers;
     const context = {
@@ -134,6 +143,7 @@ export class Kafka {
       number,
       requestTimeoutMs,
       timeoutMs,
+      limits,
       closed: (part: Part) => {
         this.#parts.delete(part);
         this.#connections.endOf(`producer ${number}`);
@@ -251,6 +261,22 @@ export class Kafka {
     const settings = consumerSettings(options, ++this.#numbers, this.#cluster.isBehindGateway);
     const closed = () => this.#connections.endOf(`consumer ${settings.number}`);
     return new PartitionReader({ cluster: this.#cluster, logger: this.#logger, settings, ...owner, closed });
+  }
+
+  /**
+   * For callers that build their own consumer from its parts. `closed` closes its connections.
+   * @internal
+   */
+  consumerContext(options: ConsumerOptions<never, never>): {
+    readonly cluster: Cluster;
+    readonly logger: Logger;
+    readonly settings: ConsumerSettings;
+    readonly timeoutMs: number;
+    readonly closed: () => void;
+  } {
+    const settings = consumerSettings(checkedConsumerOptions(options, this.#logger), ++this.#numbers);
+    const closed = () => this.#connections.endOf(`consumer ${settings.number}`);
+    return { cluster: this.#cluster, logger: this.#logger, settings, timeoutMs: this.#settings.timeoutMs, closed };
   }
 
   /** @internal */

@@ -110,6 +110,15 @@ export interface Destination {
   readonly url?: string | undefined;
 }
 
+/**
+ * Returns a stream like Node's `net.Socket` that leads to the address, and calls `onConnect` when it can be written to.
+ */
+export type SocketFactory = (destination: {
+  readonly host: string;
+  readonly port: number;
+  readonly onConnect: () => void;
+}) => object;
+
 export interface Network {
   /**
    * Port 0 selects a free port; the host "" or 0.0.0.0 means all IPv4 and IPv6 interfaces. Rejects with the platform's

@@ -41,6 +41,7 @@ export type {
   Destination,
   Listener,
   Network,
+  SocketFactory,
   TlsListenerOptions,
   TlsOptions,
   TlsVersion,

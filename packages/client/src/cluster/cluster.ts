@@ -42,6 +42,8 @@ export interface ClusterOptions {
   readonly activity: ClientActivity;
   readonly connections: Connections;
   readonly bootstrap: readonly BrokerAddress[];
+  /** Returns the addresses that replace `bootstrap`. */
+  readonly resolveBootstrap?: (() => Promise<readonly BrokerAddress[]>) | undefined;
   /** Kafka's `metadata.max.age.ms`. */
   readonly metadataAgeMsMax: number;
   readonly allowAutoTopicCreation: boolean;
@@ -75,10 +77,12 @@ export class Cluster {
   readonly #searches: CoordinatorLookups;
   /** The number of metadata requests without a response since the last successful one. */
   #unanswered = 0;
+  #bootstrap: readonly BrokerAddress[];
 
   constructor(options: ClusterOptions) {
     this.#options = options;
     this.world = options.world;
+    this.#bootstrap = options.bootstrap;
     this.#searches = new CoordinatorLookups(options.world.clock);
     this.activity = options.activity;
     const { world, metadataAgeMsMax } = options;
@@ -167,7 +171,7 @@ export class Cluster {
 
   /** The addresses from the options. */
   get #where(): string {
-    return this.#options.bootstrap.map(formatBroker).join(", ");
+    return this.#bootstrap.map(formatBroker).join(", ");
   }
 
   /** Returns metadata with all topics of the cluster. */
@@ -311,7 +315,7 @@ export class Cluster {
 
   /** Null in `topics` stands for all topics. */
   async #requestMetadata(topics: readonly string[] | null, mayCreate: boolean): Promise<MetadataResponse> {
-    const { allowAutoTopicCreation: isAllowed, connections, bootstrap } = this.#options;
+    const { allowAutoTopicCreation: isAllowed, connections } = this.#options;
     const api = { request: metadataRequest, response: metadataResponse };
     const deadline = new Deadline(this.world.clock, metadataResponseMsMax);
     const messageOf = (version: number) => ({
@@ -324,7 +328,7 @@ export class Cluster {
     });
     this.#unanswered = 0;
     if (response.brokers.length > 0)
-      connections.keepOnly([...response.brokers.map((each) => this.#reachable(each.nodeId, each)), ...bootstrap]);
+      connections.keepOnly([...response.brokers.map((each) => this.#reachable(each.nodeId, each)), ...this.#bootstrap]);
     return response;
   }
 
@@ -351,10 +355,10 @@ export class Cluster {
    * from the options.
    */
   #candidates(): BrokerAddress[] {
-    const { connections, bootstrap } = this.#options;
+    const { connections } = this.#options;
     const known = Array.from(this.metadata.brokers.values(), (broker) => this.#reachable(broker.id, broker));
     const start = this.world.random.integer(Math.max(1, known.length));
-    const drawn = [...known.slice(start), ...known.slice(0, start), ...bootstrap];
+    const drawn = [...known.slice(start), ...known.slice(0, start), ...this.#bootstrap];
     const addresses = new Map(drawn.map((address) => [formatBroker(address), address]));
     const load = (address: BrokerAddress) => connections.inFlight(address) ?? Number.MAX_SAFE_INTEGER;
     return [...addresses.values()].toSorted((a, b) => load(a) - load(b));
@@ -388,6 +392,21 @@ export class Cluster {
 
   /** Returns the first response of any broker. */
   #sendToAny<T>(
+    deadline: Deadline,
+    purpose: ConnectionPurpose | undefined,
+    what: string,
+    send: (connection: BrokerConnection) => Promise<T>,
+  ): Promise<T> {
+    const { resolveBootstrap, connections } = this.#options;
+    if (resolveBootstrap === undefined || connections.openCount > 0)
+      return this.#sendToCandidates(deadline, purpose, what, send);
+    return deadline.within(resolveBootstrap(), "resolveBrokers did not return").then((addresses) => {
+      this.#bootstrap = addresses;
+      return this.#sendToCandidates(deadline, purpose, what, send);
+    });
+  }
+
+  #sendToCandidates<T>(
     deadline: Deadline,
     purpose: ConnectionPurpose | undefined,
     what: string,

@@ -1,5 +1,5 @@
 /** The addresses of brokers, as people write them. */
-import type { TlsOptions } from "@samsa/env";
+import { messageOf, type TlsOptions } from "@samsa/env";
 import { formatOptionValue } from "../check-options.ts";
 import { KafkaError } from "../kafka-error.ts";
 
@@ -44,6 +44,32 @@ export function parseBrokers(brokers: string | readonly string[], tls: TlsOption
       `${formatOptionValue(plain)} is an address for TLS, which requires the option tls: true`,
     );
   return addresses.map(parseBroker);
+}
+
+/** Wraps the option `resolveBrokers`. A failure may be temporary, as that of a name server. */
+export function bootstrapResolver(
+  { resolveBrokers }: { readonly resolveBrokers?: () => readonly string[] | Promise<readonly string[]> },
+  bootstrap: readonly BrokerAddress[],
+  tls: TlsOptions | undefined,
+): (() => Promise<BrokerAddress[]>) | undefined {
+  if (!resolveBrokers) return undefined;
+  const refuseGateway = ([first]: readonly BrokerAddress[]): void => {
+    if (first?.url !== undefined) throw new KafkaError("BAD_OPTION", "resolveBrokers does not support gateways");
+  };
+  refuseGateway(bootstrap);
+  return async () => {
+    let brokers: readonly string[];
+    try {
+      brokers = await resolveBrokers();
+    } catch (cause) {
+      throw new KafkaError("CONNECTION_FAILED", `resolveBrokers failed: ${messageOf(cause)}`, { cause });
+    }
+    if (!Array.isArray(brokers) || brokers.some((each) => typeof each !== "string"))
+      throw new KafkaError("BAD_OPTION", `resolveBrokers has returned ${formatOptionValue(brokers)}; expected a list of addresses`);
+    const addresses = parseBrokers(brokers, tls);
+    refuseGateway(addresses);
+    return addresses;
+  };
 }
 
 function parseGateway(text: string, tls: TlsOptions | undefined): BrokerAddress {

@@ -296,7 +296,8 @@ export class BrokerConnection {
     if (sentMs >= this.#renewAtMs && !isLogin) void this.#logInAgain(sentMs >= this.#expiresMs);
     if (key === apiKey.SASL_HANDSHAKE) this.#beginLogin();
     const isHeld = this.#held.isHolding && !isLogin && !this.#isOver;
-    const ended = (error?: KafkaError) => activity?.request(this.address, { api: name, version, sentMs }, error);
+    const ended = (error?: KafkaError, bytes?: number) =>
+      activity?.request(this.address, { api: name, version, sentMs }, error, bytes);
     const timeout = {
       timeoutMs,
       putOffMs: () => this.#throttledMs,
@@ -313,7 +314,7 @@ export class BrokerConnection {
       const result = await (isHeld ? this.#held.inTurn(start) : start());
       this.#usedMs = clock.monotonicMs();
       this.#usedAtMs = clock.nowMs();
-      ended();
+      ended(undefined, (result as Partial<PooledResponse<unknown>> | undefined)?.frame?.bytes.length);
       return result;
     } catch (error) {
       const failure = noResponseError(this.address, name, error, this.#hint);

@@ -47,17 +47,34 @@ const deadLetters: Rule = {
   says: "in the form { deadLetterTopic }",
 };
 
+// Java's numbers for the first and the last record work too.
+const startPosition = anyOfRules(
+  '"earliest", "latest", "none", or a time in milliseconds',
+  oneOf("earliest", "latest", "none"),
+  atLeast(-2),
+);
+const startPositions: Rule = {
+  // A Date or a Map has no values of its own, and must not pass for an object without topics.
+  admits: (value) =>
+    Object.prototype.toString.call(value) === "[object Object]" &&
+    Object.values(value as object).every(startPosition.admits),
+  says: "an object with start positions",
+};
+const assignorName = oneOf("range", "roundrobin", "cooperative-sticky", "RoundRobinAssigner");
+const customAssignor: Rule = {
+  admits: (value) => {
+    const { name, assign } = (value ?? {}) as { readonly name?: unknown; readonly assign?: unknown };
+    return nameRule.admits(name) && callback.admits(assign);
+  },
+  says: "in the form { name, assign }",
+};
+
 export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   group: nameRule,
   topics: topicsRule,
   partitions: listOf(partition),
   until: oneOf("end"),
-  // Java's numbers for the first and the last record work too.
-  from: anyOfRules(
-    '"earliest", "latest", "none", or a time in milliseconds',
-    oneOf("earliest", "latest", "none"),
-    atLeast(-2),
-  ),
+  from: anyOfRules(`${startPosition.says}, or an object with these by topic`, startPosition, startPositions),
   key: object,
   value: object,
   onBadRecord: anyOfRules(
@@ -68,9 +85,10 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   ),
   isolation: oneOf("read_committed", "read_uncommitted"),
   protocol: oneOf("classic", "consumer"),
-  assignors: listOf(oneOf("range", "roundrobin", "cooperative-sticky", "RoundRobinAssigner")),
+  assignors: listOf(anyOfRules(`${assignorName.says}, or ${customAssignor.says}`, assignorName, customAssignor)),
   instanceId: nameRule,
   sessionTimeoutMs: wholeNumber(1),
+  heartbeatIntervalMs: wholeNumber(1),
   rebalanceTimeoutMs: wholeNumber(1),
   handlerTimeoutMs: anyNumber,
   autoCommit: flag,
@@ -84,6 +102,7 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   maxWaitMs: wholeNumber(0),
   rack: text,
   onDeleted: callback,
+  onJoined: callback,
   onAssigned: callback,
   onRevoked: callback,
   onLost: callback,

@@ -2,6 +2,8 @@
 import { int32Max } from "../check-options.ts";
 import type { TopicPartition, TopicPartitionOffset } from "../offsets/topic-partition.ts";
 import type { ValueType } from "../values/value-type.ts";
+import type { CustomAssignor } from "./group/classic/assignors/custom-assignor.ts";
+import type { GroupJoin } from "./group/membership.ts";
 import type { ReceivedRecord, RecordHeaders } from "./received-record.ts";
 
 /**
@@ -47,8 +49,11 @@ export interface ConsumerOptions<Key, Value> {
   readonly topics?: string | readonly string[] | RegExp;
   /** Assigns exactly these partitions, even if other consumers read them too. */
   readonly partitions?: readonly (TopicPartition & { readonly offset?: number })[];
-  /** Where to start if there is no committed offset; `latest` by default. */
-  readonly from?: StartPosition;
+  /**
+   * Where to start if there is no committed offset, for all topics or by topic name; `latest` by default, also for
+   * topics that are not named.
+   */
+  readonly from?: StartPosition | Readonly<Record<string, StartPosition>>;
   /**
    * With `end`, the consumer closes itself when it has finished the records that its partitions had when they were
    * assigned. Some newer ones may be delivered too. By default it waits for new records.
@@ -71,7 +76,7 @@ export interface ConsumerOptions<Key, Value> {
    * The assignors of a classic group. All are offered by default, `range` first, and the group uses one that all
    * members support. If only `cooperative-sticky` is offered, members keep the partitions that do not move.
    */
-  readonly assignors?: readonly AssignorName[];
+  readonly assignors?: readonly (AssignorName | CustomAssignor)[];
   /** The id of a static member. The group keeps its partitions assigned while it restarts. */
   readonly instanceId?: string;
   /**
@@ -79,6 +84,8 @@ export interface ConsumerOptions<Key, Value> {
    * otherwise the broker decides.
    */
   readonly sessionTimeoutMs?: number;
+  /** The time between the heartbeats in a classic group; by default 3 seconds, or a third of a shorter session. */
+  readonly heartbeatIntervalMs?: number;
   /** How long the current record may take when its partition is revoked; five minutes by default. */
   readonly rebalanceTimeoutMs?: number;
   /**
@@ -125,6 +132,8 @@ export interface ConsumerOptions<Key, Value> {
    * again as `from` says; through a gateway it also continues there, and logs a warning.
    */
   readonly onDeleted?: (records: DeletedRecords) => unknown;
+  /** Called after each rebalance of a classic group, before `onAssigned`. It is not awaited. */
+  readonly onJoined?: (join: GroupJoin) => void;
   /**
    * Called when partitions are assigned, before the consumer reads from them, and awaited. It may call `seek`. With
    * `latest`, records that are written from this call on are read.
@@ -146,11 +155,12 @@ export interface ConsumerSettings {
   /** The consumer's number among the consumers of its client. */
   readonly number: number;
   readonly group: string | undefined;
-  readonly from: StartPosition;
+  readonly from: NonNullable<ConsumerOptions<never, never>["from"]>;
   readonly isReadCommitted: boolean;
   readonly protocol: "classic" | "consumer";
   readonly instanceId: string | undefined;
   readonly sessionTimeoutMs: number;
+  readonly heartbeatIntervalMs: number | undefined;
   readonly rebalanceTimeoutMs: number;
   readonly handlerTimeoutMs: number;
   readonly autoCommit: boolean;
@@ -181,6 +191,7 @@ export function consumerSettings(
     protocol: options.protocol ?? "classic",
     instanceId: options.instanceId,
     sessionTimeoutMs: options.sessionTimeoutMs ?? 45_000,
+    heartbeatIntervalMs: options.heartbeatIntervalMs,
     rebalanceTimeoutMs: options.rebalanceTimeoutMs ?? 300_000,
     handlerTimeoutMs: intervalOf(options.handlerTimeoutMs ?? 0),
     autoCommit: options.autoCommit ?? true,
@@ -192,6 +203,11 @@ export function consumerSettings(
     fetchWaitMsMax: options.fetchWaitMsMax ?? options.maxWaitMs ?? defaults.fetchWaitMsMax,
     rack: options.rack ?? "",
   };
+}
+
+export function startPositionOf({ from }: ConsumerSettings, topic: string): StartPosition {
+  if (typeof from !== "object") return from;
+  return (Object.hasOwn(from, topic) ? from[topic] : undefined) ?? "latest";
 }
 
 /** A timer cannot wait longer than this, so a longer interval means "never", and so does 0. */

@@ -25,7 +25,7 @@ import { prepareRecord, recordOriginOf, waitUntilPrepared } from "../values/prep
 import { decodeValue, type ValueType } from "../values/value-type.ts";
 import { ConsumedRecord } from "./consumed-record.ts";
 import { checkCount, checkOffset, checkTime, checkTopics } from "./consumer-option-rules.ts";
-import type { BadRecord, ConsumerOptions, ConsumerSettings } from "./consumer-options.ts";
+import { type BadRecord, type ConsumerOptions, type ConsumerSettings, startPositionOf } from "./consumer-options.ts";
 import { AssignedPartitions } from "./group/assigned-partitions.ts";
 import { Commits } from "./group/commits.ts";
 import { createMembership } from "./group/create-membership.ts";
@@ -75,7 +75,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   readonly #callbacks: RebalanceCallbacks;
   readonly #assigned: AssignedPartitions;
   readonly #paused: PausedPartitions;
-  /** Undefined unless `from` is `latest`. */
+  /** Undefined unless `from` may be `latest`. */
   readonly #newPartitions: NewPartitions | undefined;
   readonly #positions: Positions;
   readonly #fetcher: Fetcher;
@@ -122,8 +122,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#paused = new PausedPartitions(byName);
     const withoutOffset = (options.partitions ?? []).filter(({ offset }) => offset === undefined);
     const subscription = () => this.#topics?.subscription ?? [...new Set(withoutOffset.map(({ topic }) => topic))];
+    const { from } = context.settings;
     this.#newPartitions =
-      context.settings.from === "latest" ? new NewPartitions({ ...context, subscription }) : undefined;
+      from === "latest" || typeof from === "object" ? new NewPartitions({ ...context, subscription }) : undefined;
     const reading = {
       ...context,
       partitions: () => this.#assigned.inTurn,
@@ -470,6 +471,13 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     if (this.#isMember || this.#closing !== undefined) return;
     this.#isMember = true;
     this.#membership.start({
+      joined: (join) => {
+        try {
+          this.#options.onJoined?.(join);
+        } catch (error) {
+          this.#ready.fail(error);
+        }
+      },
       assigned: (partitions) => this.#assigned.add(partitions.map(placeOf)),
       revoked: (partitions) => this.#assigned.revoke(partitions.map(placeOf)),
       lost: (partitions) => this.#assigned.lose(partitions.map(placeOf)),
@@ -554,7 +562,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const { cluster, settings } = this.#context;
     const { onDeleted } = this.#options;
     const { topic, partition, fetchOffset: offset, seeks } = state;
-    if (offset === undefined || (onDeleted === undefined && !cluster.isBehindGateway) || settings.from === "none") {
+    const from = startPositionOf(settings, topic);
+    if (offset === undefined || (onDeleted === undefined && !cluster.isBehindGateway) || from === "none") {
       this.#startOver(state);
       return;
     }
@@ -598,7 +607,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   #goBack(state: PartitionState, { offset, leaderEpoch }: LogPosition): void {
     const { name, fetchOffset, progress } = state;
     const message = `the log of ${name} was truncated: the records from offset ${offset} on differ from those that were read`;
-    if (this.#context.settings.from === "none") {
+    if (startPositionOf(this.#context.settings, state.topic) === "none") {
       this.#failPartition(state, new KafkaError("OFFSET_OUT_OF_RANGE", message));
       return;
     }

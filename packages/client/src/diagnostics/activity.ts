@@ -20,6 +20,7 @@ export class ClientActivity {
   readonly clientId: string;
   readonly #clock: Clock;
   readonly #logger: Logger;
+  readonly #onRequest: ((event: ClientRequestEvent) => void) | undefined;
   requests = 0;
   requestsFailed = 0;
   retries = 0;
@@ -29,7 +30,8 @@ export class ClientActivity {
   #loggedLost = 0;
   #loggedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(clientId: string, clock: Clock, logger: Logger) {
+  constructor(clientId: string, clock: Clock, logger: Logger, onRequest?: (event: ClientRequestEvent) => void) {
+    this.#onRequest = onRequest ?? undefined;
     this.clientId = clientId;
     this.#clock = clock;
     this.#logger = logger;
@@ -40,10 +42,11 @@ export class ClientActivity {
     address: BrokerAddress,
     request: { readonly api: string; readonly version: number; readonly sentMs: number },
     error?: KafkaError,
+    responseBytes = 0,
   ): void {
     this.requests++;
     if (error !== undefined) this.requestsFailed++;
-    if (!channels.request.hasSubscribers) return;
+    if (!channels.request.hasSubscribers && this.#onRequest === undefined) return;
     const { clientId } = this;
     const durationMs = this.#clock.monotonicMs() - request.sentMs;
     const api = request.api.replace(/Request$/, "");
@@ -53,8 +56,16 @@ export class ClientActivity {
       api,
       version: request.version,
       durationMs,
+      responseBytes,
     };
-    channels.request.publish(error === undefined ? event : { ...event, error });
+    const published = error === undefined ? event : { ...event, error };
+    channels.request.publish(published);
+    try {
+      this.#onRequest?.(published);
+    } catch (thrown) {
+      // Otherwise a request that has succeeded would count as failed, and would be sent again.
+      this.#logger.error("onRequest has thrown", { error: thrown });
+    }
   }
 
   connection(broker: string, state: ClientConnectionEvent["state"], error?: KafkaError): void {

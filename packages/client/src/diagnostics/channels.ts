@@ -15,6 +15,8 @@ export interface ClientRequestEvent extends ClientEvent {
   readonly api: string;
   readonly version: number;
   readonly durationMs: number;
+  /** 0 without a response. */
+  readonly responseBytes: number;
   readonly error?: KafkaError;
 }
 

@@ -66,7 +66,16 @@ export interface ProducerOptions<Key, Value> {
   readonly transactionTimeoutMs?: number;
 }
 
-export interface ProducerSettings {
+/** Limits for other packages that build on the producer. */
+export interface SendingLimits {
+  /** Returns the backoff after so many retries, or undefined if the batch fails instead. */
+  readonly retryDelayMs?: (retries: number) => number | undefined;
+  readonly requestsPerBrokerMax?: number;
+  /** With 1, retries keep the order even without idempotence. */
+  readonly batchesPerPartitionMax?: number;
+}
+
+export interface ProducerSettings extends SendingLimits {
   readonly acks: -1 | 0 | 1;
   readonly compression: CompressionName;
   readonly compressionLevel: number | undefined;

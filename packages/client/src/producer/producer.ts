@@ -9,6 +9,7 @@
 import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
+import type { TopicInfo } from "../cluster/cluster-metadata.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { sendTracing } from "../diagnostics/tracing.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -24,10 +25,11 @@ import {
   checkedTimestamp,
   checkTopic,
   type EncodedRecord,
+  type UnitRecord,
 } from "./placing/encoded-record.ts";
 import { ProducerIdentity } from "./producer-identity.ts";
-import { type ProducerOptions, type ProducerSettings, producerSettings } from "./producer-options.ts";
-import type { ProducerBatch } from "./sending/producer-batch.ts";
+import { type ProducerOptions, type ProducerSettings, producerSettings, type SendingLimits } from "./producer-options.ts";
+import type { BatchSettings, ProducerBatch, SentUnit } from "./sending/producer-batch.ts";
 import { Sender } from "./sending/sender.ts";
 import { type SendInTransaction, Transaction } from "./transactions/transaction.ts";
 import { Transactions } from "./transactions/transactions.ts";
@@ -61,6 +63,7 @@ export interface ProducerContext {
   readonly requestTimeoutMs: number;
   /** The default timeout of a call. */
   readonly timeoutMs: number;
+  readonly limits?: SendingLimits | undefined;
   readonly closed: (producer: Producer<never, never>) => void;
 }
 
@@ -90,7 +93,7 @@ export class Producer<Key, Value> {
     this.#context = context;
     this.#types = types;
     this.#completeHeaders = typeHeaderAppender<readonly HeaderToWrite[] | undefined>(types as never);
-    this.#settings = producerSettings(options as ProducerOptions<never, never>, logger);
+    this.#settings = { ...producerSettings(options as ProducerOptions<never, never>, logger), ...context.limits };
     const settings = this.#settings;
     const identity = new ProducerIdentity(cluster, settings);
     this.#sender = new Sender({
@@ -157,6 +160,26 @@ export class Producer<Key, Value> {
     const signal = options?.signal;
     if (!isRecordList(records)) return this.#sendOne(topic, records, signal);
     return new MultiRecordSendResult(records.map((record) => this.#sendOne(topic, record, signal)));
+  }
+
+  /**
+   * Sends valid records to an existing partition in one batch, so that all or none of them are stored. The caller
+   * limits the memory. A producer uses either this or `send`.
+   * @internal
+   */
+  sendUnit(topic: TopicInfo, partition: number, records: readonly UnitRecord[], own: BatchSettings): Promise<SentUnit> {
+    this.#checkSending(undefined);
+    const { failure } = this.#transactions;
+    if (failure !== undefined) throw failure.error;
+    return this.#accumulator.addUnit(topic, partition, records, own) as Promise<unknown> as Promise<SentUnit>;
+  }
+
+  /**
+   * The size of the batches that are neither acknowledged nor failed yet.
+   * @internal
+   */
+  get bytesWaiting(): number {
+    return this.#accumulator.bytes;
   }
 
   /**

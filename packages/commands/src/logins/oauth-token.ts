@@ -1,10 +1,10 @@
 /** Obtains the OAUTHBEARER token with which a node or a command logs in to a broker. */
 import { readFile } from "node:fs/promises";
-import type { KafkaOptions } from "@samsa/client";
+import type { CustomLogin, KafkaOptions } from "@samsa/client";
 import type { NodeLogin, TokenServer, TokenSource, UnsignedToken } from "@samsa/metadata/configuration";
 import { sendWebRequest } from "./web-request.ts";
 
-type SaslOptions = Exclude<KafkaOptions["sasl"], undefined>;
+type SaslOptions = Exclude<KafkaOptions["sasl"], CustomLogin | undefined>;
 
 /** For connecting and for reading, if the settings contain no timeout. */
 const defaultTimeoutMs = 10_000;

@@ -10,7 +10,7 @@
 import assert from "node:assert";
 import fs from "node:fs";
 import net from "node:net";
-import type { Connection, ConnectionOwner, TlsOptions, WritePart } from "../network.ts";
+import type { Connection, ConnectionOwner, SocketFactory, TlsOptions, WritePart } from "../network.ts";
 import { realClock } from "./clock.ts";
 import { RangeWrites } from "./range-writes.ts";
 import { descriptorOf, detachSocketHandle, handleOf, sentBytes } from "./socket-handle.ts";
@@ -125,6 +125,30 @@ export class RealConnection implements Connection {
       connection.#learnAddresses();
       connection.#open();
     });
+    return connection;
+  }
+
+  /** Does not use the fast paths, because the socket may encrypt or wrap what is written to it. */
+  static connectWith(
+    id: number,
+    { host, port }: { readonly host: string; readonly port: number },
+    createSocket: SocketFactory,
+    owner: ConnectionOwner,
+  ): RealConnection {
+    let connection: RealConnection | undefined;
+    const open = (): void => {
+      if (connection === undefined || connection.#opened || connection.#socket.destroyed) return;
+      connection.#learnAddresses();
+      connection.#open();
+    };
+    // The factory may call `onConnect` before it returns.
+    const socket = createSocket({ host, port, onConnect: () => realClock.defer(open) }) as net.Socket;
+    assert(typeof socket?.on === "function", "createSocket must return a socket");
+    connection = new RealConnection(id, false, socket);
+    connection.#isEncrypted = true;
+    connection.remoteAddress = host;
+    connection.remotePort = port;
+    connection.#begin(owner);
     return connection;
   }
 

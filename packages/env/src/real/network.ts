@@ -10,7 +10,15 @@ import assert from "node:assert";
 import dns from "node:dns";
 import net from "node:net";
 import type { Logger } from "../logger.ts";
-import type { Connection, ConnectionOwner, Destination, Listener, Network, TlsListenerOptions } from "../network.ts";
+import type {
+  Connection,
+  ConnectionOwner,
+  Destination,
+  Listener,
+  Network,
+  SocketFactory,
+  TlsListenerOptions,
+} from "../network.ts";
 import { realClock } from "./clock.ts";
 import { RealConnection } from "./connection.ts";
 import { setImmediate } from "./timers.ts";
@@ -19,6 +27,8 @@ import { WebSocketConnection } from "./web-socket.ts";
 
 export interface RealNetworkOptions {
   readonly logger: Logger;
+  /** Opens the sockets of outgoing connections. */
+  readonly createSocket?: SocketFactory | undefined;
   /** `copying` disables fast reading. */
   readonly reading?: "fast" | "copying";
 }
@@ -26,10 +36,12 @@ export interface RealNetworkOptions {
 export class RealNetwork implements Network {
   readonly #logger: Logger;
   readonly #fast: boolean;
+  readonly #createSocket: SocketFactory | undefined;
   #connections = 0;
 
   constructor(options: RealNetworkOptions) {
     this.#logger = options.logger;
+    this.#createSocket = options.createSocket;
     this.#fast = options.reading !== "copying";
   }
 
@@ -60,6 +72,7 @@ export class RealNetwork implements Network {
     const { tls, url } = address;
     if (url !== undefined)
       return new WebSocketConnection(++this.#connections, { ...address, url }, { clock: realClock, owner });
+    if (this.#createSocket) return RealConnection.connectWith(++this.#connections, address, this.#createSocket, owner);
     if (tls !== undefined) return RealConnection.connectEncrypted(++this.#connections, { ...address, tls }, owner);
     return RealConnection.connect(++this.#connections, this.#fast, address, owner);
   }

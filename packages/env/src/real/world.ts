@@ -1,6 +1,7 @@
 /** The real world: this process's clock, randomness, disks and network. */
 import { createHttp } from "../http.ts";
 import type { Logger } from "../logger.ts";
+import type { SocketFactory } from "../network.ts";
 import type { World } from "../world.ts";
 import { realClock } from "./clock.ts";
 import { realFileSystem } from "./file-system.ts";
@@ -9,12 +10,12 @@ import { RealNetwork } from "./network.ts";
 import { realRandom } from "./random.ts";
 import { realThreadPool } from "./thread-pool.ts";
 
-export function createRealWorld(options: { logger: Logger }): World {
+export function createRealWorld(options: { logger: Logger; createSocket?: SocketFactory | undefined }): World {
   return {
     clock: realClock,
     random: realRandom,
     files: realFileSystem,
-    network: new RealNetwork({ logger: options.logger }),
+    network: new RealNetwork(options),
     http: createHttp(realClock, sendWithNodeHttp),
     threads: realThreadPool,
     logger: options.logger,

@@ -8,7 +8,7 @@ import { formatBroker } from "../broker-address.ts";
 import type { BrokerConnection } from "../broker-connection.ts";
 import { oauthBearer } from "./oauth-bearer.ts";
 import { plain } from "./plain.ts";
-import { saslAuthenticateCodec } from "./sasl-authenticate-codec.ts";
+import { type ForwardedSaslRequest, saslAuthenticateCodec } from "./sasl-authenticate-codec.ts";
 import { scram } from "./scram.ts";
 
 export interface PasswordLogin {
@@ -43,6 +43,22 @@ export interface TokenLogin {
 
 export type SaslOptions = PasswordLogin | RenewedLogin | TokenLogin;
 
+/** What a custom mechanism gets for one authentication. */
+export interface SaslExchange {
+  /** The address of the broker. */
+  readonly host: string;
+  readonly port: number;
+  /** Sends a message and returns the broker's response. Rejects if the broker refuses the message. */
+  readonly send: (message: Uint8Array) => Promise<Buffer>;
+}
+
+export interface CustomLogin {
+  /** The name of the mechanism, as the broker knows it. */
+  readonly mechanism: string;
+  /** Exchanges the messages of the mechanism. It is called for each authentication. */
+  readonly authenticate: (exchange: SaslExchange) => Promise<void>;
+}
+
 /**
  * The client's side of an authentication: receives the broker's message and returns the next one, or undefined if there
  * is nothing left to send.
@@ -53,7 +69,8 @@ export type SaslConversation = (received: Buffer) => Buffer | undefined | Promis
 const handshakeApi = { request: saslHandshakeRequest, response: saslHandshakeResponse, lowestVersion: 1 };
 const authenticateApi = { request: saslAuthenticateCodec, response: saslAuthenticateResponse };
 
-export function authenticator(options: SaslOptions): (connection: BrokerConnection) => Promise<number> {
+export function authenticator(options: SaslOptions | CustomLogin): (connection: BrokerConnection) => Promise<number> {
+  if ("authenticate" in options) return (connection) => authenticateWith(options, connection);
   return async (connection) => {
     const { mechanism } = options;
     const where = formatBroker(connection.address);
@@ -70,27 +87,62 @@ export function authenticator(options: SaslOptions): (connection: BrokerConnecti
     // Get the first message before the handshake, because nothing else can be sent after it, and a token may take a
     // while.
     let authBytes = await next(Buffer.alloc(0));
-    const offered = await connection.call(handshakeApi, () => ({ mechanism }));
-    if (offered.errorCode !== errorCode.NONE) {
-      const message = `${where} does not support ${mechanism}; it supports: ${offered.mechanisms.join(", ")}`;
-      throw new KafkaError("UNSUPPORTED_SASL_MECHANISM", message);
-    }
+    await shakeHands(connection, mechanism);
     const forwarded = "forwardedFor" in options ? { forwardedFor: options.forwardedFor } : {};
     let sessionMs = 0;
     while (authBytes !== undefined) {
-      const message = { authBytes, ...forwarded };
-      const response = await connection.call(authenticateApi, () => message);
-      if (response.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(
-          response.errorCode,
-          `authentication with ${mechanism} at ${where}`,
-          response.errorMessage,
-        );
+      const response = await sendMessage(connection, mechanism, { authBytes, ...forwarded });
       sessionMs = Number(response.sessionLifetimeMs);
       authBytes = await next(response.authBytes);
     }
     return sessionMs;
   };
+}
+
+/** A refusal by the broker counts even if the mechanism ignores it. */
+async function authenticateWith(login: CustomLogin, connection: BrokerConnection): Promise<number> {
+  const { mechanism } = login;
+  const { host, port } = connection.address;
+  let handshake: Promise<void> | undefined;
+  let refusal: unknown;
+  let sessionMs: number | undefined;
+  const send = async (message: Uint8Array): Promise<Buffer> => {
+    if (!ArrayBuffer.isView(message)) throw new KafkaError("BAD_OPTION", "`send` expects bytes");
+    try {
+      // Nothing else can be sent after the handshake, so it waits for the first message.
+      handshake ??= shakeHands(connection, mechanism);
+      await handshake;
+      const response = await sendMessage(connection, mechanism, { authBytes: Buffer.from(message) });
+      sessionMs = Number(response.sessionLifetimeMs);
+      return response.authBytes;
+    } catch (error) {
+      refusal ??= error;
+      throw error;
+    }
+  };
+  try {
+    await login.authenticate({ host, port, send });
+    if (sessionMs === undefined) throw new KafkaError("BAD_OPTION", "`authenticate` has awaited no message");
+  } catch (error) {
+    throw refusal ?? failed(error, `authentication with ${mechanism} at ${formatBroker(connection.address)}`);
+  }
+  if (refusal !== undefined) throw refusal;
+  return sessionMs;
+}
+
+async function shakeHands(connection: BrokerConnection, mechanism: string): Promise<void> {
+  const offered = await connection.call(handshakeApi, () => ({ mechanism }));
+  if (offered.errorCode === errorCode.NONE) return;
+  const where = formatBroker(connection.address);
+  const message = `${where} does not support ${mechanism}; it supports: ${offered.mechanisms.join(", ")}`;
+  throw new KafkaError("UNSUPPORTED_SASL_MECHANISM", message);
+}
+
+async function sendMessage(connection: BrokerConnection, mechanism: string, message: ForwardedSaslRequest) {
+  const response = await connection.call(authenticateApi, () => message);
+  if (response.errorCode === errorCode.NONE) return response;
+  const what = `authentication with ${mechanism} at ${formatBroker(connection.address)}`;
+  throw KafkaError.ofCode(response.errorCode, what, response.errorMessage);
 }
 
 /** The server that issues tokens may fail temporarily, so a retry may help. A rejection by the broker is permanent. */

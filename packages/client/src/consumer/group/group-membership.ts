@@ -1,6 +1,8 @@
 /** Creates the membership in a group, with the protocol that the options name. */
+import { KafkaError } from "../../kafka-error.ts";
 import type { AssignorName } from "../consumer-options.ts";
 import { cooperativeStickyAssignor } from "./classic/assignors/cooperative-sticky.ts";
+import type { CustomAssignor } from "./classic/assignors/custom-assignor.ts";
 import { rangeAssignor } from "./classic/assignors/range.ts";
 import { roundRobinAssignor } from "./classic/assignors/round-robin.ts";
 import { ClassicMembership } from "./classic/classic-membership.ts";
@@ -24,8 +26,17 @@ const defaultAssignors: readonly AssignorName[] = ["range", "cooperative-sticky"
 
 export function groupMembership(
   context: MembershipOptions & { readonly groupId: string; readonly topics: SubscribedTopics },
-  offered: readonly AssignorName[] = defaultAssignors,
+  offered: readonly (AssignorName | CustomAssignor)[] = defaultAssignors,
 ): Membership {
-  if (context.settings.protocol === "consumer") return consumerMembership(context);
-  return new ClassicMembership({ ...context, assignors: offered.map((name) => assignors[name]) });
+  const { protocol, heartbeatIntervalMs = 0, sessionTimeoutMs } = context.settings;
+  if (protocol === "consumer") {
+    if (offered.every((each) => typeof each === "string")) return consumerMembership(context);
+    throw new KafkaError("BAD_OPTION", 'custom assignors require protocol: "classic"');
+  }
+  if (heartbeatIntervalMs >= sessionTimeoutMs)
+    throw new KafkaError("BAD_OPTION", "heartbeatIntervalMs must be less than sessionTimeoutMs");
+  const chosen = offered.map((each) =>
+    typeof each === "string" ? assignors[each] : { name: each.name, custom: each },
+  );
+  return new ClassicMembership({ ...context, assignors: chosen });
 }

@@ -9,8 +9,23 @@ import type { Deadline } from "../../cluster/deadline.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 
+/** The result of a rebalance of a classic group. */
+export interface GroupJoin {
+  readonly memberId: string;
+  readonly leaderId: string;
+  readonly generation: number;
+  /** The name of the assignor that the group has chosen. */
+  readonly assignor: string;
+  /** All partitions of this member in the new generation. */
+  readonly partitions: readonly TopicPartition[];
+}
+
 /** `Part` is the unit of assignment: a partition, or a task of a streams group. */
 export interface AssignmentOwner<Part = TopicPartition> {
+  /** A classic group has completed a rebalance. `assigned` follows. */
+  joined?(join: GroupJoin): void;
+  /** The coordinator of a classic group has accepted a heartbeat, or has responded that the group rebalances. */
+  heartbeatResponded?(isRebalancing: boolean): void;
   /** These parts belong to the member from now on. */
   assigned(parts: readonly Part[]): void;
   /** The member has to give these parts up. Resolves when the current records are finished and committed. */

@@ -56,6 +56,8 @@ export interface FetcherOptions {
   readonly logger: Logger;
   readonly settings: ConsumerSettings;
   readonly partitions: () => Iterable<PartitionState>;
+  /** Called before each fetch. The function that it returns is called after the response. */
+  readonly fetching?: (broker: number) => () => void;
   /** Called when records of the partition have arrived. */
   readonly arrived: (partition: PartitionState) => void;
   /** Called when the position is before the start or after the end of the log. */
@@ -244,7 +246,9 @@ export class Fetcher {
       const deadline = new Deadline(cluster.world.clock, requestTimeoutMs, signal);
       const how = { deadline, purpose: this.#purpose, requestTimeoutMs };
       const { api, message } = this.#request(session.request(partitions), bytesMax, waitMs);
+      const fetched = this.#options.fetching?.(broker);
       const response = await cluster.send({ broker }, api, message, how);
+      fetched?.();
       const codecs = loadCodecs(response);
       if (codecs !== undefined) await importClientModule(() => codecs);
       if (session.handleResponse(response)) this.#takeAll(response, session);

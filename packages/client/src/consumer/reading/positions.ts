@@ -14,7 +14,7 @@ import type { GroupIdentity } from "../../offsets/group-identity.ts";
 import { offsetsForTimestamp, sendListOffsets, specialTimestamp } from "../../offsets/list-offsets.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import { type LogPosition, partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
-import type { ConsumerSettings } from "../consumer-options.ts";
+import { type ConsumerSettings, type StartPosition, startPositionOf } from "../consumer-options.ts";
 import type { NewPartitions } from "./new-partitions.ts";
 import type { PartitionState } from "./partition-state.ts";
 import { currentLeader, PartitionsInBackoff } from "./partitions-in-backoff.ts";
@@ -25,7 +25,7 @@ export interface PositionsOptions {
   readonly settings: ConsumerSettings;
   readonly timeoutMs: number;
   readonly partitions: () => Iterable<PartitionState>;
-  /** Undefined unless `from` is `latest`. */
+  /** Undefined unless `from` may be `latest`. */
   readonly newPartitions: NewPartitions | undefined;
   /** The member's current identity; undefined when no group stores the offsets. */
   readonly group: () => GroupIdentity | undefined;
@@ -68,7 +68,7 @@ export class Positions {
     const created = await newPartitions?.among(states, deadline).catch(() => undefined);
     if (created === undefined) return;
     const byLeader = Map.groupBy(
-      states.filter((state) => state.seeks === 0 && !created.has(state)),
+      states.filter((state) => state.seeks === 0 && !created.has(state) && this.#startsAtEnd(state)),
       ({ topic, partition }) => cluster.metadata.topics.get(topic)?.partitions[partition]?.leader ?? topic,
     );
     const options = { isReadCommitted: settings.isReadCommitted, deadline };
@@ -81,6 +81,10 @@ export class Positions {
       }
     });
     await Promise.allSettled(noting);
+  }
+
+  #startsAtEnd({ topic }: PartitionState): boolean {
+    return startPositionOf(this.#options.settings, topic) === "latest";
   }
 
   /** Called when there may be partitions without a position. */
@@ -105,7 +109,7 @@ export class Positions {
   #leaderOf(state: PartitionState): number | undefined {
     const { cluster, settings, failed } = this.#options;
     try {
-      if (settings.from === "none") {
+      if (startPositionOf(settings, state.topic) === "none") {
         const message = `${state.name} has no valid committed offset, and \`from\` is none`;
         throw new KafkaError("OFFSET_OUT_OF_RANGE", message);
       }
@@ -141,12 +145,10 @@ export class Positions {
 
   #listOffsets(leader: number, states: readonly PartitionState[]): Promise<void> {
     const { cluster, settings, newPartitions } = this.#options;
-    const { from, isReadCommitted } = settings;
-    const timestamp =
-      typeof from === "number" ? from : from === "earliest" ? specialTimestamp.earliest : specialTimestamp.latest;
+    const { isReadCommitted } = settings;
     return this.#send(states, async (deadline) => {
       // A position that has left the log is reset as `from` says.
-      const starting = states.filter(({ seeks }) => seeks === 0);
+      const starting = states.filter((state) => state.seeks === 0 && this.#startsAtEnd(state));
       const created = await newPartitions?.among(starting, deadline);
       const noted: Reply[] = [];
       const byTimestamp = new Map<number, PartitionState[]>();
@@ -155,7 +157,7 @@ export class Positions {
         const isNew = created?.has(state) === true;
         if (end !== undefined && !isNew) noted.push({ ...end, topic: state.topic, partition: state.partition });
         else {
-          const start = isNew ? specialTimestamp.earliest : timestamp;
+          const start = isNew ? specialTimestamp.earliest : timestampOf(startPositionOf(settings, state.topic));
           byTimestamp.set(start, [...(byTimestamp.get(start) ?? []), state]);
         }
       }
@@ -196,4 +198,9 @@ export class Positions {
     if (isRetriablePartitionError(error)) this.#refused.add(state, error.message);
     else this.#options.failed(state, error);
   }
+}
+
+function timestampOf(from: StartPosition): number {
+  if (typeof from === "number") return from;
+  return from === "earliest" ? specialTimestamp.earliest : specialTimestamp.latest;
 }

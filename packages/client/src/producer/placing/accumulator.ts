@@ -17,9 +17,9 @@ import { StickyPartitions } from "../partitioners/sticky-partitions.ts";
 import type { ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerSettings } from "../producer-options.ts";
 import { PartitionQueue } from "../sending/partition-queue.ts";
-import { ProducerBatch } from "../sending/producer-batch.ts";
+import { type BatchSettings, ProducerBatch } from "../sending/producer-batch.ts";
 import type { UnhandledFailure } from "../unhandled-failures.ts";
-import { checkTopic, copiedSizeInBytes, copyRecord, type EncodedRecord } from "./encoded-record.ts";
+import { checkTopic, copyRecord, type EncodedRecord, copiedSizeInBytes, type UnitRecord } from "./encoded-record.ts";
 import { MetadataWaiters } from "./metadata-waiters.ts";
 import type { RecordQueue, WaitingRecord } from "./record-queue.ts";
 
@@ -95,6 +95,31 @@ export class Accumulator {
     if (!this.#unknown.isEmpty) this.#unknown.recheck();
     this.#place(record, delivery, undefined);
     return delivery;
+  }
+
+  /**
+   * Adds the records to one batch, whatever their size, and returns the result of the first one. They never wait in
+   * line, so a producer must not mix this with `add`. The partition must exist.
+   */
+  addUnit(topic: TopicInfo, partition: number, records: readonly UnitRecord[], settings: BatchSettings): Delivery {
+    const queue = this.#queuesOf(topic)[partition] as PartitionQueue;
+    let bytesMax = 0;
+    for (const record of records) bytesMax += bytesMaxOf(record);
+    if (queue.open?.settings !== settings) queue.closeOpen();
+    const batch = this.#batchFor(queue, bytesMax, undefined, settings);
+    const delivery = new Delivery();
+    delivery.placed(batch, batch.count);
+    batch.unitStarts?.add(batch.count);
+    const before = batch.count === 0 ? 0 : batch.writer.sizeInBytes;
+    for (const { timestamp, key, value, headers } of records) batch.add(timestamp, key, value, headers);
+    this.#count(batch, batch.writer.sizeInBytes - before);
+    this.#options.filled(queue);
+    return delivery;
+  }
+
+  /** The size of all batches that are neither acknowledged nor failed. */
+  get bytes(): number {
+    return this.#bytes;
   }
 
   /** Frees the memory of a batch that was acknowledged or has failed. */
@@ -235,7 +260,20 @@ export class Accumulator {
     delivery: Delivery,
     sentMs: number | undefined,
   ): void {
-    const { settings, filled } = this.#options;
+    const batch = this.#batchFor(queue, bytesMax, sentMs);
+    if (sentMs !== undefined) batch.nextSentMs(sentMs, this.#options.settings.ageStepMs);
+    const before = batch.count === 0 ? 0 : batch.writer.sizeInBytes;
+    const index = batch.add(record.timestamp, record.key, record.value, record.headers);
+    const added = batch.writer.sizeInBytes - before;
+    this.#bytes += added;
+    queue.bytes += added;
+    delivery.placed(batch, index);
+    this.#options.filled(queue);
+  }
+
+  /** Returns the open batch of the queue, or a new one if that has no room. */
+  #batchFor(queue: PartitionQueue, bytesMax: number, sentMs: number | undefined, own?: BatchSettings): ProducerBatch {
+    const { settings } = this.#options;
     const batchBytesMax = Math.min(settings.batchBytes, queue.batchBytesMax);
     if (queue.open !== undefined && queue.open.writer.sizeInBytes + bytesMax > batchBytesMax) queue.closeOpen();
     queue.open ??= new ProducerBatch({
@@ -243,15 +281,9 @@ export class Accumulator {
       partition: queue.partition,
       createdMs: sentMs ?? this.#nowMs,
       initialBytes: Math.min(settings.batchBytes, Math.max(1024, bytesMax * 2)),
+      settings: own,
     });
-    if (sentMs !== undefined) queue.open.nextSentMs(sentMs, settings.ageStepMs);
-    const before = queue.open.count === 0 ? 0 : queue.open.writer.sizeInBytes;
-    const index = queue.open.add(record.timestamp, record.key, record.value, record.headers);
-    const added = queue.open.writer.sizeInBytes - before;
-    this.#bytes += added;
-    queue.bytes += added;
-    delivery.placed(queue.open, index);
-    filled(queue);
+    return queue.open;
   }
 
   /**
@@ -327,7 +359,7 @@ export class Accumulator {
 
 const partitionMax = 2 ** 31 - 1;
 
-function bytesMaxOf({ key, value, headers }: EncodedRecord): number {
+function bytesMaxOf({ key, value, headers }: UnitRecord): number {
   return RecordBatchWriter.recordBytesMax(key, value, headers);
 }
 

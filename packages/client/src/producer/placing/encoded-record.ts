@@ -14,6 +14,9 @@ export interface EncodedRecord {
   readonly timestamp: number;
 }
 
+/** One of several records that are stored together or not at all. */
+export type UnitRecord = Omit<EncodedRecord, "topic" | "partition">;
+
 type Headers = RecordToSend<never, never>["headers"];
 
 const topicCharactersMax = 249;

@@ -12,7 +12,7 @@ import type { UnhandledFailure } from "../unhandled-failures.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
 import type { BatchResponse, SentBatch } from "./produce-request.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
-import { splitAroundRecords, splitInHalves, withoutExpiredRecords } from "./split-batch.ts";
+import { splitAroundRecords, splitInHalves, splitInUnits, withoutExpiredRecords } from "./split-batch.ts";
 
 export interface BatchResponseHandlerOptions {
   readonly cluster: Cluster;
@@ -36,6 +36,8 @@ const missingCodes: ReadonlySet<number> = new Set([
   errorCode.UNKNOWN_PRODUCER_ID,
 ]);
 const tooLargeCodes: ReadonlySet<number> = new Set([errorCode.MESSAGE_TOO_LARGE, errorCode.RECORD_LIST_TOO_LARGE]);
+/** Single records can be the reason for these errors. */
+const recordCodes: ReadonlySet<number> = new Set([errorCode.INVALID_RECORD, errorCode.INVALID_TIMESTAMP]);
 /**
  * The errors that a broker detects before it appends the records. After all others they may be in the log: a leader
  * that is replaced while it waits for its followers responds with NOT_LEADER_OR_FOLLOWER, and the next leader has the
@@ -72,6 +74,7 @@ export class BatchResponseHandler {
     const error = response?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
     const { queue, batch } = sent;
     if (response !== undefined && (error === errorCode.NONE || error === errorCode.DUPLICATE_SEQUENCE_NUMBER)) {
+      batch.logStartOffset = response.logStartOffset;
       this.arrived(sent, response);
       return;
     }
@@ -89,8 +92,18 @@ export class BatchResponseHandler {
    * committed together.
    */
   #refused({ queue, batch }: SentBatch, { errorCode: error, recordErrors }: BatchResponse, failure: KafkaError): void {
-    if (tooLargeCodes.has(error)) {
-      queue.batchBytesMax = Math.min(queue.batchBytesMax, Math.ceil(batch.writer.sizeInBytes / 2));
+    const isTooLarge = tooLargeCodes.has(error);
+    const { unitStarts } = batch;
+    if (unitStarts?.size === 1 || (unitStarts !== undefined && !isTooLarge && !recordCodes.has(error))) {
+      this.fail(queue, batch, failure);
+      return;
+    }
+    if (isTooLarge) queue.batchBytesMax = Math.min(queue.batchBytesMax, Math.ceil(batch.writer.sizeInBytes / 2));
+    if (unitStarts !== undefined) {
+      this.#split(queue, batch, splitInUnits(batch));
+      return;
+    }
+    if (isTooLarge) {
       this.#split(queue, batch, splitInHalves(batch));
       return;
     }
@@ -205,11 +218,22 @@ export class BatchResponseHandler {
     }
     const hadFollowed = batch.identity?.baseSequence !== 0;
     if (isOldest) queue.renumberFrom(batch);
-    this.#again(sent, failure);
+    this.#retry(sent, failure, retryMs);
     if (isOldest && hadFollowed) queue.restsUntilMs = 0;
   }
 
-  #again({ queue, batch }: SentBatch, error: KafkaError): void {
+  #again(sent: SentBatch, error: KafkaError): void {
+    const { retryDelayMs = () => retryMs } = this.#options.settings;
+    const delayMs = retryDelayMs(sent.batch.attempts);
+    if (delayMs !== undefined) {
+      this.#retry(sent, error, delayMs);
+      return;
+    }
+    this.fail(sent.queue, sent.batch, error);
+    this.#options.findLeaders();
+  }
+
+  #retry({ queue, batch }: SentBatch, error: KafkaError, delayMs: number): void {
     if (this.#isClosed) {
       this.fail(queue, batch, new KafkaError("CLOSED", "the producer was closed before the record was acknowledged"));
       return;
@@ -219,7 +243,7 @@ export class BatchResponseHandler {
     this.#warn(queue, batch, error);
     this.#options.cluster.activity.retry(() => `a batch for ${queue.topic}-${queue.partition}`, error);
     queue.again(batch);
-    queue.restsUntilMs = this.#options.cluster.world.clock.monotonicMs() + retryMs;
+    queue.restsUntilMs = this.#options.cluster.world.clock.monotonicMs() + delayMs;
     this.#options.findLeaders();
   }
 

@@ -19,6 +19,7 @@ export interface BatchResponse {
   readonly errorMessage: string | null;
   readonly baseOffset: number;
   readonly logAppendTimeMs: number;
+  readonly logStartOffset: number;
   /** The records that caused the rejection; empty if the broker does not report them. */
   readonly recordErrors: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string | null }[];
 }
@@ -57,6 +58,7 @@ export function responseForBatch({ queue }: SentBatch, { responses }: ProduceRes
     errorMessage: response.errorMessage,
     baseOffset: Number(response.baseOffset),
     logAppendTimeMs: Number(response.logAppendTimeMs),
+    logStartOffset: Number(response.logStartOffset),
     recordErrors: response.recordErrors,
   };
 }

@@ -5,7 +5,22 @@
 import { type HeaderToWrite, RecordBatchWriter, type WritableValue } from "@samsa/protocol/records";
 import type { KafkaError } from "../../kafka-error.ts";
 import type { SentRecord } from "../delivery.ts";
+import type { CompressionName } from "../producer-options.ts";
 import type { UnhandledFailure } from "../unhandled-failures.ts";
+
+/** Replaces the producer's own settings for a batch. Records share a batch only if they have the same object. */
+export interface BatchSettings {
+  readonly acks: -1 | 0 | 1;
+  readonly compression: CompressionName;
+  /** How long the leader waits for its followers. */
+  readonly replicationTimeoutMs: number;
+}
+
+/** The position of the first record of a unit, with the other fields of the response. */
+export interface SentUnit extends SentRecord {
+  readonly logAppendTimeMs: number;
+  readonly logStartOffset: number;
+}
 
 export interface BatchWaiter {
   /** An observer does not handle a failure, so `flush` still throws it. */
@@ -47,6 +62,14 @@ export class ProducerBatch {
   readonly partition: number;
   readonly writer: RecordBatchWriter;
   readonly createdMs: number;
+  readonly settings: BatchSettings | undefined;
+  /**
+   * The indexes at which units begin: records that are stored together or not at all. Undefined if each record stands
+   * alone.
+   */
+  readonly unitStarts: Set<number> | undefined;
+  /** From the response; -1 if it has none. */
+  logStartOffset = -1;
   /** Set when the batch is first sent. A retry has the same identity, so that the broker recognizes a duplicate. */
   identity: BatchIdentity | undefined;
   /** The batch's position in the order in which the partition's batches were sent; undefined if it was not sent yet. */
@@ -67,7 +90,15 @@ export class ProducerBatch {
   #ages: Age[];
   readonly #expired: Expired[] = [];
 
-  constructor(options: { topic: string; partition: number; createdMs: number; initialBytes: number }) {
+  constructor(options: {
+    topic: string;
+    partition: number;
+    createdMs: number;
+    initialBytes: number;
+    settings?: BatchSettings | undefined;
+  }) {
+    this.settings = options.settings;
+    this.unitStarts = options.settings === undefined ? undefined : new Set([0]);
     this.topic = options.topic;
     this.partition = options.partition;
     this.createdMs = options.createdMs;
@@ -205,11 +236,13 @@ export class ProducerBatch {
       return;
     }
     const { baseOffset, logAppendTimeMs } = outcome;
-    waiter.resolve({
+    const sent = {
       topic: this.topic,
       partition: this.partition,
       offset: baseOffset < 0 ? -1 : baseOffset + index,
       timestamp: logAppendTimeMs < 0 ? (this.#timestamps[index] ?? -1) : logAppendTimeMs,
-    });
+    };
+    const { settings, logStartOffset } = this;
+    waiter.resolve(settings === undefined ? sent : Object.assign(sent, { logAppendTimeMs, logStartOffset }));
   }
 }

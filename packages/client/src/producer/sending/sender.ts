@@ -73,11 +73,14 @@ export class Sender {
   #timer: Timer | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
   #inFlight = 0;
+  readonly #requestsMax: number;
+  #hasSentWithoutAcks = false;
   /** Called when no request is in flight. */
   #waitingForRest: (() => void)[] = [];
 
   constructor(options: SenderOptions) {
     this.#options = options;
+    this.#requestsMax = Math.min(requestsPerBrokerMax, options.settings.requestsPerBrokerMax ?? requestsPerBrokerMax);
     this.#outcomes = new BatchResponseHandler({ ...options, findLeaders: () => this.#findLeaders() });
   }
 
@@ -112,8 +115,8 @@ export class Sender {
    * connection is closed. They respond in order, so any later response proves that earlier requests were read.
    */
   async whenRead(deadline: Deadline): Promise<void> {
-    const { cluster, settings, purpose } = this.#options;
-    if (settings.acks !== 0) return;
+    const { cluster, purpose } = this.#options;
+    if (!this.#hasSentWithoutAcks) return;
     const api = { request: metadataRequest, response: metadataResponse };
     const pending = Array.from(this.#paces.keys(), (broker) =>
       cluster.send({ broker }, api, () => ({ topics: [] }), { deadline, purpose }),
@@ -156,7 +159,7 @@ export class Sender {
     const byLeader = new Map<number, PartitionQueue[]>();
     if (cluster.isOld) this.#findLeaders();
     for (const queue of this.#listed) {
-      if (!queue.isDue(nowMs, lingerMs)) continue;
+      if (!queue.isDue(nowMs, lingerMs) || queue.inFlight.length === settings.batchesPerPartitionMax) continue;
       if (queue.needsIdentity) {
         this.#identify();
         continue;
@@ -177,7 +180,7 @@ export class Sender {
 
   #mayGetMore(leader: number, nowMs: number): boolean {
     const pace = this.#paces.get(leader);
-    return pace === undefined || (pace.requests < requestsPerBrokerMax && nowMs >= pace.throttledUntilMs);
+    return pace === undefined || (pace.requests < this.#requestsMax && nowMs >= pace.throttledUntilMs);
   }
 
   #paceOf(leader: number): Pace {
@@ -196,7 +199,7 @@ export class Sender {
     let bytes = 0;
     for (const queue of queues) {
       const { requests, responseMs } = this.#paceOf(leader);
-      if (requests >= requestsPerBrokerMax) break;
+      if (requests >= this.#requestsMax) break;
       this.#outcomes.trim(queue, responseMs);
       const batch = queue.take();
       if (batch === undefined) continue;
@@ -205,7 +208,7 @@ export class Sender {
       this.#listed.add(queue);
       const records = this.#recordsOf(queue, batch);
       if (records === undefined) continue;
-      if (sent.length > 0 && bytes + records.length > combinedBytesMax) {
+      if (sent.length > 0 && (bytes + records.length > combinedBytesMax || sent[0]?.batch.settings !== batch.settings)) {
         void this.#request(leader, sent);
         sent = [];
         bytes = 0;
@@ -219,15 +222,16 @@ export class Sender {
   /** Returns undefined if the compression has failed. */
   #recordsOf(queue: PartitionQueue, batch: ProducerBatch): Buffer | undefined {
     const { settings } = this.#options;
+    const codec = (batch.settings ?? settings).compression;
     try {
       return batch.writer.finish({
-        compression: compression[compressionNames[settings.compression]],
+        compression: compression[compressionNames[codec]],
         ...(settings.compressionLevel === undefined ? {} : { compressionLevel: settings.compressionLevel }),
         ...(batch.identity ?? { producerId: -1, producerEpoch: -1, baseSequence: -1 }),
         isTransactional: settings.transactionalId !== undefined,
       });
     } catch (cause) {
-      const message = `compression with ${settings.compression} failed: ${cause}`;
+      const message = `compression with ${codec} failed: ${cause}`;
       this.#outcomes.fail(queue, batch, new KafkaError("BAD_OPTION", message, { cause }));
       return undefined;
     }
@@ -236,12 +240,15 @@ export class Sender {
   /** Never rejects. */
   async #request(leader: number, sent: readonly SentBatch[]): Promise<void> {
     const { settings, cluster, purpose, requestTimeoutMs, transactions } = this.#options;
-    const { acks, transactionalId } = settings;
+    const { transactionalId } = settings;
+    const own = sent[0]?.batch.settings;
+    const { acks } = own ?? settings;
+    this.#hasSentWithoutAcks ||= acks === 0;
     const pace = this.#paceOf(leader);
     pace.requests++;
     this.#inFlight++;
     const timeoutMs = Math.min(requestTimeoutMs, Math.max(requestTimeoutMsMin, settings.deliveryTimeoutMs));
-    const message = produceMessage(sent, { acks, timeoutMs, transactionalId });
+    const message = produceMessage(sent, { acks, timeoutMs: own?.replicationTimeoutMs ?? timeoutMs, transactionalId });
     const api = transactions?.().addsPartitions === false ? produceInOldTransactionApi : produceApi;
     let hasLeft = false;
     try {

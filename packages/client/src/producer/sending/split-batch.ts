@@ -21,6 +21,11 @@ export function splitAroundRecords(batch: ProducerBatch, indexes: ReadonlySet<nu
   return split(batch, (_part, _bytes, index) => indexes.has(index) || indexes.has(index - 1));
 }
 
+/** Splits the batch so that each unit has a part of its own. */
+export function splitInUnits(batch: ProducerBatch): ProducerBatch[] {
+  return split(batch, (_part, _bytes, index) => batch.unitStarts?.has(index) === true);
+}
+
 /** Returns batches with the records that have not expired. */
 export function withoutExpiredRecords(batch: ProducerBatch): ProducerBatch[] {
   return split(batch, () => false);
@@ -32,7 +37,7 @@ function split(
   isFull: (part: ProducerBatch, recordBytes: number, index: number) => boolean,
 ): ProducerBatch[] {
   const parts: ProducerBatch[] = [];
-  const { topic, partition, countExpired } = batch;
+  const { topic, partition, countExpired, settings } = batch;
   const bytes = batch.writer.finish(plain);
   let endOfLast = recordBatchHeaderBytes;
   forEachRecord(bytes, 0, { decompressedBytesMax: bytes.length }, (record) => {
@@ -43,10 +48,11 @@ function split(
     let part = parts.at(-1);
     if (part === undefined || isFull(part, recordBytes, record.index)) {
       const initialBytes = recordBatchHeaderBytes + recordBytes;
-      part = new ProducerBatch({ topic, partition, createdMs: sentMs, initialBytes });
+      part = new ProducerBatch({ topic, partition, createdMs: sentMs, initialBytes, settings });
       parts.push(part);
     }
     part.nextSentMs(sentMs, 0);
+    if (batch.unitStarts?.has(record.index)) part.unitStarts?.add(part.count);
     part.add(Number(record.timestamp), record.key, record.value, record.headerCount > 0 ? record.headers : undefined);
   });
   batch.replaceBy(parts);

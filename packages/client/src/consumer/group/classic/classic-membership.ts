@@ -31,12 +31,8 @@ import { HeartbeatDelay } from "../heartbeat-delay.ts";
 import type { AssignmentOwner, Membership } from "../membership.ts";
 import type { SubscribedTopics } from "../subscribed-topics.ts";
 import type { Assignor } from "./assignors/assignor.ts";
-import {
-  decodeAssignment,
-  decodeMemberSubscription,
-  encodeAssignment,
-  encodeSubscription,
-} from "./consumer-protocol.ts";
+import { type CustomAssignor, customAssignment, customSubscription } from "./assignors/custom-assignor.ts";
+import { decodeAssignment, encodeAssignment, encodeSubscription, decodeMemberSubscription, subscribedTopicsIn } from "./consumer-protocol.ts";
 
 const joinApi = { request: joinGroupRequest, response: joinGroupResponse };
 const syncApi = { request: syncGroupRequest, response: syncGroupResponse };
@@ -63,7 +59,7 @@ export interface ClassicMembershipOptions {
   readonly settings: ConsumerSettings;
   readonly groupId: string;
   readonly topics: SubscribedTopics;
-  readonly assignors: readonly Assignor[];
+  readonly assignors: readonly (Assignor | { readonly name: string; readonly custom: CustomAssignor })[];
 }
 
 export class ClassicMembership implements Membership {
@@ -91,7 +87,7 @@ export class ClassicMembership implements Membership {
   constructor(options: ClassicMembershipOptions) {
     this.#options = options;
     this.#pause = new HeartbeatDelay(options.cluster.world.clock);
-    this.#isCooperative = options.assignors.every(({ isCooperative }) => isCooperative);
+    this.#isCooperative = options.assignors.every((each) => "isCooperative" in each && each.isCooperative);
   }
 
   get identity(): GroupIdentity {
@@ -203,7 +199,11 @@ export class ClassicMembership implements Membership {
       rack: settings.rack,
       isCooperative: this.#isCooperative,
     });
-    const protocols = assignors.map(({ name }) => ({ name, metadata }));
+    const protocols: { readonly name: string; readonly metadata: Buffer }[] = [];
+    for (const each of assignors) {
+      const own = "custom" in each ? await customSubscription(each.custom, this.#subscribed) : undefined;
+      protocols.push({ name: each.name, metadata: own ?? metadata });
+    }
     const instance = { groupInstanceId: settings.instanceId ?? null };
     const joined = await this.#send(
       joinApi,
@@ -236,7 +236,10 @@ export class ClassicMembership implements Membership {
       deadline,
     );
     if (synced.errorCode !== errorCode.NONE) throw KafkaError.ofCode(synced.errorCode, `syncing with group ${groupId}`);
-    await this.#take(owner, decodeAssignment(synced.assignment));
+    const partitions = decodeAssignment(synced.assignment);
+    const { memberId, leader: leaderId, generationId: generation, protocolName } = joined;
+    owner.joined?.({ memberId, leaderId, generation, assignor: protocolName ?? "", partitions });
+    await this.#take(owner, partitions);
   }
 
   /** If the cluster does not list its topics soon, the last list is used, because the group waits for this member. */
@@ -244,7 +247,7 @@ export class ClassicMembership implements Membership {
     const { cluster, topics } = this.#options;
     const known = topics.known(cluster);
     if (known === undefined) return this.#aliveDuring(topics.now(cluster, deadline));
-    return topics.now(cluster, this.#deadline(this.#intervalMs)).catch(() => known);
+    return topics.now(cluster, this.#deadline(this.#briefMs)).catch(() => known);
   }
 
   /**
@@ -281,10 +284,12 @@ export class ClassicMembership implements Membership {
       isDone = true;
       this.#pause.end();
     });
+    // It may reject during a heartbeat, before it is returned.
+    working.catch(() => {});
     while (!isDone) {
       await this.#pause.wait(this.#intervalMs);
       if (!isDone && this.#generation !== noGeneration)
-        await this.#heartbeat(new Deadline(this.#options.cluster.world.clock, this.#intervalMs)).catch(() => {});
+        await this.#heartbeat(new Deadline(this.#options.cluster.world.clock, this.#briefMs)).catch(() => {});
     }
     return working;
   }
@@ -296,14 +301,27 @@ export class ClassicMembership implements Membership {
         "INCONSISTENT_GROUP_PROTOCOL",
         `the group chose "${protocolName}", which this member did not offer`,
       );
-    const all = members.map(({ memberId, groupInstanceId, metadata }) =>
-      decodeMemberSubscription(memberId, groupInstanceId, metadata),
-    );
-    const groupTopics = new Set(all.flatMap(({ topics }) => topics));
-    const counts = await this.#partitionCounts(groupTopics);
-    this.#assignedBy = new Map(Array.from(groupTopics, (name) => [name, counts.get(name)]));
+    if ("custom" in assignor) return this.#assignWith(assignor.custom, members);
+    const all = members.map(({ memberId, groupInstanceId, metadata }) => decodeMemberSubscription(memberId, groupInstanceId, metadata));
+    const counts = await this.#partitionCounts(new Set(all.flatMap(({ topics }) => topics)));
     const assignment = assignor.assign(all, counts);
     return all.map(({ id }) => ({ memberId: id, assignment: encodeAssignment(assignment.get(id) ?? []) }));
+  }
+
+  async #assignWith(assignor: CustomAssignor, joined: JoinGroupResponse["members"]) {
+    const members = joined.map(({ memberId, groupInstanceId: instanceId, metadata: subscription }) => ({
+      memberId,
+      instanceId,
+      subscription,
+      topics: subscribedTopicsIn(subscription),
+    }));
+    const groupTopics = new Set([...this.#subscribed, ...members.flatMap(({ topics }) => topics)]);
+    const partitionCounts = await this.#partitionCounts(groupTopics);
+    const assignment = await this.#aliveDuring(customAssignment(assignor, { members, partitionCounts }));
+    return members.map(({ memberId }) => {
+      const own = assignment.get(memberId) ?? [];
+      return { memberId, assignment: ArrayBuffer.isView(own) ? Buffer.from(own) : encodeAssignment(own) };
+    });
   }
 
   /**
@@ -313,7 +331,7 @@ export class ClassicMembership implements Membership {
   async #partitionCounts(topics: ReadonlySet<string>): Promise<Map<string, number>> {
     const { cluster } = this.#options;
     for (const name of topics) cluster.trackTopic(name);
-    const soon = this.#deadline(this.#intervalMs);
+    const soon = this.#deadline(this.#briefMs);
     await cluster
       .persist("requesting metadata of the group's topics", soon, () => cluster.refresh(soon))
       .catch(() => {});
@@ -322,6 +340,7 @@ export class ClassicMembership implements Membership {
       const count = cluster.metadata.topics.get(name)?.partitions.length;
       if (count !== undefined) counts.set(name, count);
     }
+    this.#assignedBy = new Map(Array.from(topics, (name) => [name, counts.get(name)]));
     return counts;
   }
 
@@ -340,6 +359,8 @@ export class ClassicMembership implements Membership {
       topics.renew(cluster, () => this.#hasChanged && this.#pause.end());
       const response = await this.#heartbeat(this.#deadline(settings.sessionTimeoutMs));
       const nowMs = cluster.world.clock.monotonicMs();
+      const isRebalancing = response.errorCode === errorCode.REBALANCE_IN_PROGRESS;
+      if (isRebalancing || response.errorCode === errorCode.NONE) this.#owner?.heartbeatResponded?.(isRebalancing);
       if (response.errorCode === errorCode.NONE) respondedMs = nowMs;
       else {
         const refusal = KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`);
@@ -351,6 +372,11 @@ export class ClassicMembership implements Membership {
   }
 
   get #intervalMs(): number {
+    return this.#options.settings.heartbeatIntervalMs ?? this.#briefMs;
+  }
+
+  /** A wait that does not endanger the session. */
+  get #briefMs(): number {
     return Math.min(heartbeatMsMax, this.#options.settings.sessionTimeoutMs / heartbeatsPerSession);
   }
 

@@ -70,6 +70,15 @@ function decodeSubscription(metadata: Buffer): ConsumerProtocolSubscription {
   }
 }
 
+/** Returns no topics if the bytes are in another format, as those of a custom assignor may be. */
+export function subscribedTopicsIn(metadata: Buffer): readonly string[] {
+  try {
+    return decodeSubscription(metadata).topics;
+  } catch {
+    return [];
+  }
+}
+
 export function decodeMemberSubscription(id: string, instanceId: string | null, metadata: Buffer): AssignorMember {
   const { topics, ownedPartitions, generationId, userData } = decodeSubscription(metadata);
   const fromUserData = userData !== null && userData.length >= 4 ? userData.readInt32BE(0) : noGeneration;
