@@ -23,7 +23,10 @@ before(async () => {
   node = await startNode({ topics: { orders: 3, old: 1, fresh: 1 }, users: { shop: "secret" }, properties });
   kafka = clientWith();
   const producer = kafka.producer();
-  await producer.send("orders", [0, 1, 2].map((partition) => ({ partition, value: `order ${partition}` })));
+  await producer.send(
+    "orders",
+    [0, 1, 2].map((partition) => ({ partition, value: `order ${partition}` })),
+  );
   await Promise.all(["old", "fresh"].map((topic) => producer.send(topic, { value: `first of ${topic}` })));
 });
 
@@ -38,13 +41,20 @@ test("a custom assignor gets the bytes of its members, and onJoined gets its res
     subscription: async () => Buffer.from("2"),
     assign: async ({ members, partitionCounts }) => {
       assert.deepEqual([...partitionCounts], [["orders", 3]]);
-      return new Map(members.map((each) => [each.memberId, [{ topic: "orders", partition: Number(each.subscription) }]]));
+      return new Map(
+        members.map((each) => [each.memberId, [{ topic: "orders", partition: Number(each.subscription) }]]),
+      );
     },
   };
   const joins: GroupJoin[] = [];
   const options = { group: "chosen", topics: "orders", from: "earliest", until: "end", value: text } as const;
-  const records = await Array.fromAsync(kafka.consumer({ ...options, assignors: [assignor], onJoined: (join) => joins.push(join) }));
-  assert.deepEqual(records.map(({ value }) => value), ["order 2"]);
+  const records = await Array.fromAsync(
+    kafka.consumer({ ...options, assignors: [assignor], onJoined: (join) => joins.push(join) }),
+  );
+  assert.deepEqual(
+    records.map(({ value }) => value),
+    ["order 2"],
+  );
   assert.deepEqual(
     joins.map(({ assignor: name, partitions, leaderId, memberId }) => [name, partitions, leaderId === memberId]),
     [["chosen", [{ topic: "orders", partition: 2 }], true]],
@@ -60,7 +70,11 @@ test("an assignor that throws or returns an invalid assignment ends the loop wit
     [() => new Map([["other", []]]), /other is not a member/],
   ];
   for (const [index, [assign, message]] of cases.entries()) {
-    await using consumer = kafka.consumer({ group: `failing-${index}`, topics: "orders", assignors: [{ name: "own", assign }] });
+    await using consumer = kafka.consumer({
+      group: `failing-${index}`,
+      topics: "orders",
+      assignors: [{ name: "own", assign }],
+    });
     await assert.rejects(Array.fromAsync(consumer), (error: Error) => message.test((error.cause as Error).message));
   }
   const assignors = [{ name: "own", assign: () => new Map() }];
@@ -71,7 +85,12 @@ test("from by topic starts the named topic as it says, and others at their end",
   await using producer = kafka.producer();
   const onAssigned = () => producer.send("fresh", { value: "second of fresh" });
   const values: string[] = [];
-  for await (const { value } of kafka.consumer({ topics: ["old", "fresh"], from: { old: "earliest" }, value: text, onAssigned }))
+  for await (const { value } of kafka.consumer({
+    topics: ["old", "fresh"],
+    from: { old: "earliest" },
+    value: text,
+    onAssigned,
+  }))
     if (values.push(value) === 2) break;
   assert.deepEqual(values.sort(), ["first of old", "second of fresh"]);
   for (const from of [{ old: "first" }, new Date(), new Map()])
@@ -79,7 +98,13 @@ test("from by topic starts the named topic as it says, and others at their end",
 });
 
 test("a custom SASL mechanism fails if the broker refuses it, even if it ignores that, or if it sends nothing", async () => {
-  const ignoring: CustomLogin = { mechanism: "PLAIN", authenticate: (exchange) => plainLogin("wrong").authenticate(exchange).catch(() => {}) };
+  const ignoring: CustomLogin = {
+    mechanism: "PLAIN",
+    authenticate: (exchange) =>
+      plainLogin("wrong")
+        .authenticate(exchange)
+        .catch(() => {}),
+  };
   for (const sasl of [plainLogin("wrong"), ignoring, { mechanism: "PLAIN", authenticate: async () => {} }]) {
     await using client = clientWith({ sasl });
     await assert.rejects(client.connect(), { code: "SASL_AUTHENTICATION_FAILED", retriable: false });

@@ -10,9 +10,9 @@ export type { ConsumedRecord } from "./consumer/consumed-record.ts";
 export type { Consumer, PartitionLag } from "./consumer/consumer.ts";
 export type { BadRecord, ConsumerOptions, DeletedRecords } from "./consumer/consumer-options.ts";
 export type {
+  CustomAssignor,
   CustomAssignorGroup,
   CustomAssignorMember,
-  CustomAssignor,
   GroupAssignment,
 } from "./consumer/group/classic/assignors/custom-assignor.ts";
 export type { GroupJoin } from "./consumer/group/membership.ts";

@@ -17,7 +17,13 @@ import {
   secretText,
   text,
 } from "./check-options.ts";
-import type { CustomLogin, PasswordLogin, RenewedLogin, SaslOptions, TokenLogin } from "./connections/sasl/authenticator.ts";
+import type {
+  CustomLogin,
+  PasswordLogin,
+  RenewedLogin,
+  SaslOptions,
+  TokenLogin,
+} from "./connections/sasl/authenticator.ts";
 import type { ClientRequestEvent } from "./diagnostics/channels.ts";
 import { KafkaError } from "./kafka-error.ts";
 

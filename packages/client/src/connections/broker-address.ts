@@ -65,7 +65,10 @@ export function bootstrapResolver(
       throw new KafkaError("CONNECTION_FAILED", `resolveBrokers failed: ${messageOf(cause)}`, { cause });
     }
     if (!Array.isArray(brokers) || brokers.some((each) => typeof each !== "string"))
-      throw new KafkaError("BAD_OPTION", `resolveBrokers has returned ${formatOptionValue(brokers)}; expected a list of addresses`);
+      throw new KafkaError(
+        "BAD_OPTION",
+        `resolveBrokers has returned ${formatOptionValue(brokers)}; expected a list of addresses`,
+      );
     const addresses = parseBrokers(brokers, tls);
     refuseGateway(addresses);
     return addresses;

@@ -28,7 +28,12 @@ import {
   type UnitRecord,
 } from "./placing/encoded-record.ts";
 import { ProducerIdentity } from "./producer-identity.ts";
-import { type ProducerOptions, type ProducerSettings, producerSettings, type SendingLimits } from "./producer-options.ts";
+import {
+  type ProducerOptions,
+  type ProducerSettings,
+  producerSettings,
+  type SendingLimits,
+} from "./producer-options.ts";
 import type { BatchSettings, ProducerBatch, SentUnit } from "./sending/producer-batch.ts";
 import { Sender } from "./sending/sender.ts";
 import { type SendInTransaction, Transaction } from "./transactions/transaction.ts";

@@ -19,7 +19,7 @@ import type { ProducerSettings } from "../producer-options.ts";
 import { PartitionQueue } from "../sending/partition-queue.ts";
 import { type BatchSettings, ProducerBatch } from "../sending/producer-batch.ts";
 import type { UnhandledFailure } from "../unhandled-failures.ts";
-import { checkTopic, copyRecord, type EncodedRecord, copiedSizeInBytes, type UnitRecord } from "./encoded-record.ts";
+import { checkTopic, copiedSizeInBytes, copyRecord, type EncodedRecord, type UnitRecord } from "./encoded-record.ts";
 import { MetadataWaiters } from "./metadata-waiters.ts";
 import type { RecordQueue, WaitingRecord } from "./record-queue.ts";
 

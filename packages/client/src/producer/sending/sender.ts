@@ -208,7 +208,10 @@ export class Sender {
       this.#listed.add(queue);
       const records = this.#recordsOf(queue, batch);
       if (records === undefined) continue;
-      if (sent.length > 0 && (bytes + records.length > combinedBytesMax || sent[0]?.batch.settings !== batch.settings)) {
+      if (
+        sent.length > 0 &&
+        (bytes + records.length > combinedBytesMax || sent[0]?.batch.settings !== batch.settings)
+      ) {
         void this.#request(leader, sent);
         sent = [];
         bytes = 0;

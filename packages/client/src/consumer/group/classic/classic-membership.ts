@@ -32,7 +32,13 @@ import type { AssignmentOwner, Membership } from "../membership.ts";
 import type { SubscribedTopics } from "../subscribed-topics.ts";
 import type { Assignor } from "./assignors/assignor.ts";
 import { type CustomAssignor, customAssignment, customSubscription } from "./assignors/custom-assignor.ts";
-import { decodeAssignment, encodeAssignment, encodeSubscription, decodeMemberSubscription, subscribedTopicsIn } from "./consumer-protocol.ts";
+import {
+  decodeAssignment,
+  decodeMemberSubscription,
+  encodeAssignment,
+  encodeSubscription,
+  subscribedTopicsIn,
+} from "./consumer-protocol.ts";
 
 const joinApi = { request: joinGroupRequest, response: joinGroupResponse };
 const syncApi = { request: syncGroupRequest, response: syncGroupResponse };
@@ -302,7 +308,9 @@ export class ClassicMembership implements Membership {
         `the group chose "${protocolName}", which this member did not offer`,
       );
     if ("custom" in assignor) return this.#assignWith(assignor.custom, members);
-    const all = members.map(({ memberId, groupInstanceId, metadata }) => decodeMemberSubscription(memberId, groupInstanceId, metadata));
+    const all = members.map(({ memberId, groupInstanceId, metadata }) =>
+      decodeMemberSubscription(memberId, groupInstanceId, metadata),
+    );
     const counts = await this.#partitionCounts(new Set(all.flatMap(({ topics }) => topics)));
     const assignment = assignor.assign(all, counts);
     return all.map(({ id }) => ({ memberId: id, assignment: encodeAssignment(assignment.get(id) ?? []) }));

@@ -1,0 +1,127 @@
+/**
+ * Passes one batch to `eachMessage` or `eachBatch`, and commits it.
+ *
+ * Invariant: an offset is resolved only when its handler has returned, or when the handler has resolved it.
+ */
+
+import { errorCode } from "@samsa/protocol";
+import type { Logger } from "../api/basics.ts";
+import type { EachBatchHandler, EachMessageHandler } from "../api/consumer.ts";
+import { KafkaJSError } from "../api/errors.ts";
+import type { EventsOfConsumer } from "../api/events.ts";
+import { offsetNumber } from "../common/arguments.ts";
+import type { Emitter } from "../common/events.ts";
+import { protocolError } from "../common/translated-errors.ts";
+import { FetchedBatch } from "./batch.ts";
+import type { RunSettings } from "./consumer-settings.ts";
+import type { AssignedPartition, Generation } from "./generation.ts";
+import type { Heartbeats } from "./heartbeats.ts";
+
+export interface BatchContext {
+  readonly run: RunSettings;
+  readonly events: Emitter<EventsOfConsumer>;
+  readonly logger: Logger;
+  readonly heartbeats: Heartbeats;
+  readonly generation: Generation;
+  readonly partition: AssignedPartition;
+  readonly isRunning: () => boolean;
+  /** Whether a `seek` waits for the end of the batch. */
+  readonly isStale: () => boolean;
+  readonly pause: () => () => void;
+}
+
+export async function handleBatch(context: BatchContext): Promise<void> {
+  const { run, events, generation, partition } = context;
+  const batch = new FetchedBatch(partition);
+  const startedMs = Date.now();
+  const summary = {
+    topic: batch.topic,
+    partition: batch.partition,
+    highWatermark: batch.highWatermark,
+    offsetLag: batch.offsetLag(),
+    offsetLagLow: batch.offsetLagLow(),
+    batchSize: batch.messages.length,
+    firstOffset: batch.firstOffset(),
+    lastOffset: batch.lastOffset(),
+  };
+  events.emit("START_BATCH_PROCESS", () => ({ ...summary }));
+  if (summary.batchSize === 0) {
+    // It has only transaction markers and aborted records.
+    partition.resolved = Number(summary.lastOffset) + 1;
+    if (generation.isCommitDue(performance.now())) await generation.autoCommit();
+  } else if (run.eachMessage !== undefined) await handleMessages(context, batch, run.eachMessage);
+  else if (run.eachBatch !== undefined) await handleWhole(context, batch, run.eachBatch);
+  events.emit("END_BATCH_PROCESS", () => ({ ...summary, duration: Date.now() - startedMs }));
+  if (summary.batchSize > 0) await generation.autoCommit();
+}
+
+async function handleMessages(
+  context: BatchContext,
+  batch: FetchedBatch,
+  eachMessage: EachMessageHandler,
+): Promise<void> {
+  const { generation, partition: state, heartbeats, pause, isRunning, isStale } = context;
+  const { topic, partition } = batch;
+  const heartbeat = () => checkMembership(context);
+  for (const message of batch.messages) {
+    if (state.isPaused || state.isLeaving || !isRunning() || isStale()) return;
+    // Handlers may change the message.
+    const { offset } = message;
+    try {
+      await eachMessage({ topic, partition, message, heartbeat, pause });
+    } catch (error) {
+      await reportFailure(context, "eachMessage", offset, error);
+      throw error;
+    }
+    state.resolved = Number(offset) + 1;
+    const nowMs = performance.now();
+    if (heartbeats.isOverdue(nowMs)) await heartbeats.next();
+    if (context.run.autoCommit && generation.isCommitDue(nowMs)) await generation.autoCommit();
+  }
+}
+
+async function handleWhole(context: BatchContext, batch: FetchedBatch, eachBatch: EachBatchHandler): Promise<void> {
+  const { generation, partition, pause, isRunning, isStale } = context;
+  const lastMessageOffset = Number(batch.messages.at(-1)?.offset);
+  const endOffset = Number(batch.lastOffset()) + 1;
+  try {
+    await eachBatch({
+      batch,
+      resolveOffset(given) {
+        const offset = offsetNumber(given, -1);
+        // The last message stands for the transaction markers after it.
+        partition.resolved = offset === lastMessageOffset ? endOffset : offset + 1;
+      },
+      heartbeat: () => checkMembership(context),
+      pause,
+      async commitOffsetsIfNecessary(offsets) {
+        if (offsets || generation.isCommitDue(performance.now())) await generation.commit(offsets?.topics);
+      },
+      uncommittedOffsets: () => ({ topics: generation.uncommitted() }),
+      isRunning,
+      isStale,
+    });
+  } catch (error) {
+    await reportFailure(context, "eachBatch", batch.firstOffset(), error);
+    throw error;
+  }
+  if (context.run.resolvesBatches) partition.resolved = endOffset;
+}
+
+/** This is the `heartbeat` of handlers. Its rejection ends a long batch when the group rebalances. */
+async function checkMembership({ heartbeats, generation }: BatchContext): Promise<void> {
+  if (heartbeats.isOverdue(performance.now())) await heartbeats.next();
+  if (generation.state === "lost")
+    throw protocolError(errorCode.UNKNOWN_MEMBER_ID, "the member is no longer in its group");
+  if (generation.state === "active") return;
+  await generation.autoCommit();
+  throw protocolError(errorCode.REBALANCE_IN_PROGRESS, "the group is rebalancing");
+}
+
+/** What was resolved before the error is committed. */
+async function reportFailure(context: BatchContext, handler: string, offset: string, error: unknown): Promise<void> {
+  const { topic, partition } = context.partition;
+  if (!(error instanceof KafkaJSError))
+    context.logger.error(`${handler} has failed`, { topic, partition, offset, stack: (error as Error)?.stack, error });
+  await context.generation.autoCommit();
+}

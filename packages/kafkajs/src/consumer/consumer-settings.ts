@@ -1,0 +1,56 @@
+/** The options of a consumer and of its `run`, with kafkajs's defaults. */
+import type { ConsumerOptions } from "@samsa/client";
+import type { ConsumerConfig, ConsumerRunConfig, EachBatchHandler, EachMessageHandler } from "../api/consumer.ts";
+import { check, numberOption } from "../common/arguments.ts";
+
+export type GroupSettings = ConsumerOptions<never, never> & {
+  readonly group: string;
+  readonly heartbeatIntervalMs: number;
+};
+
+export function groupSettings(config: ConsumerConfig): GroupSettings {
+  check(config.groupId, "groupId must be a non-empty string");
+  const sessionTimeoutMs = numberOption(config.sessionTimeout, "sessionTimeout", 30_000);
+  const heartbeatIntervalMs = numberOption(config.heartbeatInterval, "heartbeatInterval", 3000);
+  check(heartbeatIntervalMs < sessionTimeoutMs, "heartbeatInterval must be less than sessionTimeout");
+  return {
+    group: String(config.groupId),
+    sessionTimeoutMs,
+    heartbeatIntervalMs,
+    rebalanceTimeoutMs: numberOption(config.rebalanceTimeout, "rebalanceTimeout", 60_000),
+    fetchBytesMin: numberOption(config.minBytes, "minBytes", 1, 0),
+    fetchBytesMax: numberOption(config.maxBytes, "maxBytes", 10_485_760),
+    fetchPartitionBytesMax: numberOption(config.maxBytesPerPartition, "maxBytesPerPartition", 1_048_576),
+    fetchWaitMsMax: numberOption(config.maxWaitTimeInMs, "maxWaitTimeInMs", 5000, 0),
+    // Nothing is prefetched, so `maxBytes` for each broker is the limit.
+    bufferBytes: Number.MAX_SAFE_INTEGER,
+    isolation: config.readUncommitted ? "read_uncommitted" : "read_committed",
+    rack: String(config.rackId ?? ""),
+  };
+}
+
+export interface RunSettings {
+  readonly eachMessage: EachMessageHandler | undefined;
+  readonly eachBatch: EachBatchHandler | undefined;
+  readonly resolvesBatches: boolean;
+  readonly concurrency: number;
+  readonly autoCommit: boolean;
+  /** Infinite if they are not set. */
+  readonly commitIntervalMs: number;
+  readonly commitThreshold: number;
+}
+
+export function runSettings(config: ConsumerRunConfig = {}): RunSettings {
+  const { autoCommit = true, eachBatchAutoResolve = true } = config;
+  const limit = (name: "autoCommitInterval" | "autoCommitThreshold") =>
+    (config[name] ?? null) === null ? Number.POSITIVE_INFINITY : numberOption(config[name], name, 0, 0);
+  return {
+    eachMessage: config.eachMessage || undefined,
+    eachBatch: config.eachBatch || undefined,
+    resolvesBatches: Boolean(eachBatchAutoResolve),
+    concurrency: numberOption(config.partitionsConsumedConcurrently, "partitionsConsumedConcurrently", 1),
+    autoCommit: Boolean(autoCommit),
+    commitIntervalMs: limit("autoCommitInterval"),
+    commitThreshold: limit("autoCommitThreshold"),
+  };
+}

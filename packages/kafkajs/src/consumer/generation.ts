@@ -1,0 +1,157 @@
+/**
+ * What a member has between two rebalances: its partitions, their offsets, and the commits of these.
+ *
+ * Invariants: commits are sent one after the other, and each reads the offsets when it is its turn, so a retry never
+ * replaces a later commit. Each has the identity of this generation, so the group refuses it after the next rebalance.
+ */
+import type { GroupIdentity, OffsetToCommit, TopicPartition } from "@samsa/client";
+import { PartitionState } from "@samsa/client/consumer-parts";
+import { commitOffsets } from "@samsa/client/internals";
+import type { TopicOffsets } from "../api/basics.ts";
+import type { EventsOfConsumer } from "../api/events.ts";
+import type { Emitter } from "../common/events.ts";
+import { offsetsToCommit } from "../common/offsets.ts";
+import type { Session } from "../connection/session.ts";
+import type { RunSettings } from "./consumer-settings.ts";
+
+export class AssignedPartition extends PartitionState {
+  /** The offset of the next record for the handler; undefined while it is unknown. */
+  resolved: number | undefined;
+  /** The group's offset, or else the start position. */
+  committed: number | undefined;
+
+  moveTo(offset: number, leaderEpoch?: number): void {
+    this.seek(offset, leaderEpoch);
+    this.resolved = offset;
+  }
+
+  /** The partition starts again as `fromBeginning` says. */
+  reset(): void {
+    this.seek(0);
+    this.fetchOffset = this.resolved = this.committed = undefined;
+    this.mayBeCommitted = false;
+  }
+}
+
+export interface GenerationOptions {
+  readonly session: Session;
+  readonly events: Emitter<EventsOfConsumer>;
+  readonly run: RunSettings;
+  readonly identity: GroupIdentity;
+  readonly partitions: readonly TopicPartition[];
+}
+
+export class Generation {
+  readonly identity: GroupIdentity;
+  readonly partitions: readonly AssignedPartition[];
+  /** `revoked` while the group waits for the running handlers; `lost` when it no longer does. */
+  state: "active" | "revoked" | "lost" = "active";
+  hasFailedCommit = false;
+  readonly #options: GenerationOptions;
+  readonly #byName: ReadonlyMap<string, AssignedPartition>;
+  #lastCommit: Promise<unknown> = Promise.resolve();
+  #committedMs = performance.now();
+
+  constructor(options: GenerationOptions) {
+    this.#options = options;
+    this.identity = options.identity;
+    this.#byName = new Map(
+      options.partitions.map((each) => new AssignedPartition(each)).map((each) => [each.name, each]),
+    );
+    this.partitions = [...this.#byName.values()];
+  }
+
+  partition({ topic, partition }: TopicPartition): AssignedPartition | undefined {
+    return this.#byName.get(`${topic}-${partition}`);
+  }
+
+  end(state: "revoked" | "lost"): void {
+    this.state = state;
+    for (const partition of this.partitions) {
+      partition.isLeaving = true;
+      partition.drop();
+    }
+  }
+
+  /** As in kafkajs, the partitions are strings, although their type says otherwise. */
+  uncommitted(): TopicOffsets[] {
+    const changed = this.partitions.filter(({ resolved = -1, committed }) => resolved >= 0 && resolved !== committed);
+    return Array.from(
+      Map.groupBy(changed, ({ topic }) => topic),
+      ([topic, ofTopic]) => ({
+        topic,
+        partitions: ofTopic
+          .sort((a, b) => a.partition - b.partition)
+          .map(({ partition, resolved }) => ({ partition: String(partition) as never, offset: String(resolved) })),
+      }),
+    );
+  }
+
+  /** Whether `autoCommitInterval` or `autoCommitThreshold` is reached. */
+  isCommitDue(nowMs: number): boolean {
+    const { commitIntervalMs, commitThreshold } = this.#options.run;
+    if (nowMs - this.#committedMs >= commitIntervalMs) return true;
+    if (commitThreshold === Number.POSITIVE_INFINITY) return false;
+    let count = 0;
+    for (const { resolved, committed = 0 } of this.partitions)
+      if (resolved !== undefined) count += resolved - committed;
+    return count >= commitThreshold;
+  }
+
+  /** Commits the resolved offsets, unless `autoCommit` is false. */
+  async autoCommit(): Promise<void> {
+    if (this.#options.run.autoCommit && this.state !== "lost") await this.commit();
+  }
+
+  /** Commits the given offsets, or else the resolved ones. */
+  commit(given?: TopicOffsets[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const topics = given ?? this.uncommitted();
+      if (topics.length > 0) {
+        if (given === undefined) this.hasFailedCommit = true;
+        await this.#send(offsetsToCommit(topics));
+        if (given === undefined) this.hasFailedCommit = false;
+        const { groupId, memberId, generation: groupGenerationId } = this.identity;
+        this.#options.events.emit("COMMIT_OFFSETS", () => ({ groupId, memberId, groupGenerationId, topics }));
+      }
+      this.#committedMs = performance.now();
+    });
+  }
+
+  /** Moves the partition, and with `autoCommit` its committed offset. Negative offsets are treated as in kafkajs. */
+  async seek(partition: AssignedPartition, offset: number): Promise<void> {
+    if (!this.#options.run.autoCommit) {
+      partition.moveTo(Math.max(0, offset));
+      return;
+    }
+    await this.#inTurn(async () => {
+      await this.#send([{ topic: partition.topic, partition: partition.partition, offset }]);
+      if (offset < 0) partition.reset();
+      else partition.moveTo(offset);
+    });
+  }
+
+  markCommitted(offsets: readonly OffsetToCommit[]): void {
+    for (const each of offsets) {
+      const partition = this.partition(each);
+      if (partition !== undefined) partition.committed = each.offset;
+    }
+  }
+
+  /** Resolves when the commits so far have ended. */
+  async settled(): Promise<void> {
+    await this.#lastCommit;
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const working = this.#lastCommit.then(work);
+    this.#lastCommit = working.catch(() => {});
+    return working;
+  }
+
+  async #send(offsets: readonly OffsetToCommit[]): Promise<void> {
+    const commit = { group: this.identity, offsets, isAwaited: true };
+    await this.#options.session.call((cluster, deadline) => commitOffsets(cluster, () => commit, deadline));
+    this.markCommitted(offsets);
+  }
+}

@@ -1,0 +1,155 @@
+/**
+ * Finds the start positions of the assigned partitions, and fetches their records.
+ *
+ * As in kafkajs, a broker gets its next fetch only when the batches of its last response are handled. So a batch begins
+ * at the resolved offset without any wait for a prefetch, and it is never older than one fetch.
+ */
+import type { Kafka as Client } from "@samsa/client";
+import { Fetcher, NewPartitions, type PartitionState, Positions } from "@samsa/client/consumer-parts";
+import { Deadline } from "@samsa/client/internals";
+import type { EventsOfConsumer } from "../api/events.ts";
+import type { Emitter } from "../common/events.ts";
+import type { AssignedPartition, Generation } from "./generation.ts";
+
+export interface PartitionFeedOptions {
+  readonly context: ReturnType<Client["consumerContext"]>;
+  readonly events: Emitter<EventsOfConsumer>;
+  /** Whether each topic is read from its beginning. */
+  readonly topics: ReadonlyMap<string, boolean>;
+  /**
+   * Where partitions without a committed offset have started at their end. They start there again after a rebalance or
+   * a crash, so that nothing is skipped before the first commit. Undefined without `autoCommit`.
+   */
+  readonly firstPositions: Map<string, number> | undefined;
+  readonly generation: () => Generation | undefined;
+  readonly mayFetch: () => boolean;
+  /** Whether the partition has a batch or a `seek` that is not handled yet. */
+  readonly hasWork: (partition: AssignedPartition) => boolean;
+  /** Called when the partition has records or an error. */
+  readonly arrived: (partition: AssignedPartition) => void;
+  /** Called when all partitions have a position or an error. */
+  readonly positioned: () => void;
+}
+
+/** The client cuts a longer fetch, and with it the connection, when another partition is to be read. */
+const uncutWaitMs = 500;
+
+export class PartitionFeed {
+  readonly #options: PartitionFeedOptions;
+  readonly #newPartitions: NewPartitions;
+  readonly #positions: Positions;
+  readonly #fetcher: Fetcher;
+
+  constructor(options: PartitionFeedOptions) {
+    this.#options = options;
+    const { context, events, topics, generation } = options;
+    const assigned = (state: PartitionState) => state as AssignedPartition;
+    const failed = (state: PartitionState, error: unknown): void => {
+      state.fail(error);
+      options.arrived(assigned(state));
+    };
+    this.#newPartitions = new NewPartitions({ cluster: context.cluster, subscription: () => [...topics.keys()] });
+    this.#positions = new Positions({
+      ...context,
+      failed,
+      newPartitions: this.#newPartitions,
+      partitions: () => this.#partitions,
+      group: () => generation()?.identity,
+      found: () => this.#takePositions(),
+    });
+    const isWaiting = () => this.#partitions.some(({ isPaused, resolved }) => isPaused || resolved === undefined);
+    this.#fetcher = new Fetcher({
+      ...context,
+      failed,
+      settings: {
+        ...context.settings,
+        get fetchWaitMsMax() {
+          return Math.min(context.settings.fetchWaitMsMax, isWaiting() ? uncutWaitMs : Number.POSITIVE_INFINITY);
+        },
+      },
+      partitions: () => this.#fetchable(),
+      fetching(nodeId) {
+        const startedMs = Date.now();
+        events.emit("FETCH_START", () => ({ nodeId }));
+        return () => events.emit("FETCH", () => ({ numberOfBatches: 0, duration: Date.now() - startedMs, nodeId }));
+      },
+      arrived: (state) => options.arrived(assigned(state)),
+      outOfRange: (state) => this.#reset(assigned(state)),
+      truncated: (state, { offset, leaderEpoch }) =>
+        this.#goBack(assigned(state), "its log was truncated", offset, leaderEpoch),
+      recreated: (state) => this.#goBack(assigned(state), "its topic was created again", 0),
+    });
+  }
+
+  /** Notes which partitions exist. Those that are created later are read from their first record. */
+  async start(signal: AbortSignal): Promise<void> {
+    const { context, topics } = this.#options;
+    for (const topic of topics.keys()) context.cluster.trackTopic(topic);
+    // After a failure the request is repeated when it is needed.
+    await this.#newPartitions
+      .takeSnapshot(new Deadline(context.cluster.world.clock, context.timeoutMs, signal))
+      .catch(() => {});
+  }
+
+  /** Called when there may be more to read. */
+  wake(): void {
+    this.#positions.wake();
+    this.#fetcher.wake();
+  }
+
+  close(): void {
+    this.#positions.close();
+    this.#fetcher.close();
+  }
+
+  get #partitions(): readonly AssignedPartition[] {
+    return this.#options.generation()?.partitions ?? [];
+  }
+
+  #fetchable(): readonly AssignedPartition[] {
+    const { mayFetch, hasWork, context } = this.#options;
+    if (!mayFetch()) return [];
+    const { topics } = context.cluster.metadata;
+    const brokerOf = ({ replica, topic, partition }: AssignedPartition) =>
+      replica?.id ?? topics.get(topic)?.partitions[partition]?.leader;
+    const busy = new Set(this.#partitions.filter(hasWork).map(brokerOf));
+    return this.#partitions.filter((partition) => !busy.has(brokerOf(partition)));
+  }
+
+  #takePositions(): void {
+    const { firstPositions, topics, positioned } = this.#options;
+    for (const partition of this.#partitions) {
+      const { name, topic, fetchOffset, resolved, mayBeCommitted } = partition;
+      if (resolved !== undefined || fetchOffset === undefined) continue;
+      const isAtEnd = !mayBeCommitted && topics.get(topic) === false;
+      const offset = Math.min(fetchOffset, (isAtEnd ? firstPositions?.get(name) : undefined) ?? fetchOffset);
+      if (isAtEnd) firstPositions?.set(name, offset);
+      else firstPositions?.delete(name);
+      if (offset !== fetchOffset) partition.seek(offset);
+      partition.resolved = partition.committed = offset;
+    }
+    if (this.#partitions.every(({ resolved, hasFailed }) => resolved !== undefined || hasFailed)) positioned();
+    this.#fetcher.wake();
+  }
+
+  #reset(partition: AssignedPartition): void {
+    const { context, firstPositions } = this.#options;
+    const { topic, name, fetchOffset: offset } = partition;
+    context.logger.error("The offset is not in the log; continuing as fromBeginning says", {
+      topic,
+      partition: partition.partition,
+      offset,
+    });
+    firstPositions?.delete(name);
+    partition.reset();
+    this.#positions.wake();
+  }
+
+  #goBack(partition: AssignedPartition, reason: string, offset: number, leaderEpoch?: number): void {
+    this.#options.context.logger.warn(`${partition.name} continues at offset ${offset}, because ${reason}`);
+    partition.moveTo(offset, leaderEpoch);
+    // The next commit must not be left out because it happens to equal the last one.
+    partition.committed = undefined;
+    this.#fetcher.wake();
+  }
+}

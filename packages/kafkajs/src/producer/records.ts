@@ -1,0 +1,66 @@
+/** Validates the arguments of a send, and converts its messages to the client's records. */
+import type { BatchSettings, UnitRecord } from "@samsa/client/internals";
+import { BoundedMap } from "@samsa/env";
+import type { IHeaders, Message } from "../api/basics.ts";
+import type { ProducerBatch } from "../api/producer.ts";
+import { check, checkList, checkName, numberOption } from "../common/arguments.ts";
+
+/** By the numbers of `CompressionTypes`. */
+const codecs = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
+/** Sends share a batch only if they have the same object. */
+const sharedSettings = new BoundedMap<string, BatchSettings>(100);
+
+export function batchSettingsOf(batch: ProducerBatch, isIdempotent: boolean): BatchSettings {
+  const acks = Number(batch.acks ?? -1);
+  const compression = codecs[batch.compression ?? 0];
+  const replicationTimeoutMs = numberOption(batch.timeout, "timeout", 30_000, 0);
+  check(acks === -1 || !isIdempotent, "idempotent producers and transactions require acks: -1");
+  check(acks === -1 || acks === 0 || acks === 1, `acks is ${batch.acks}; expected -1, 0 or 1`);
+  check(typeof compression === "string", `compression is ${batch.compression}; expected one of CompressionTypes`);
+  const key = `${acks} ${compression} ${replicationTimeoutMs}`;
+  const settings = sharedSettings.get(key) ?? { acks, compression, replicationTimeoutMs };
+  sharedSettings.set(key, settings);
+  return settings;
+}
+
+/** Returns copies of the lists, because programs reuse them while a send waits for its topic. */
+export function messagesByTopic({ topicMessages = [] }: ProducerBatch): Map<string, Message[]> {
+  const byTopic = new Map<string, Message[]>();
+  for (const { topic, messages } of topicMessages) {
+    checkName(topic, "topic");
+    checkList(messages, "messages");
+    check(
+      messages.every(({ value }) => value !== undefined),
+      `a message for ${topic} has no value; use null for none`,
+    );
+    byTopic.set(topic, (byTopic.get(topic) ?? []).concat(messages));
+  }
+  return byTopic;
+}
+
+/** Throws a TypeError if a key, value or header is neither a string nor bytes. */
+export function recordOf({ key, value, headers, timestamp }: Message, nowMs: number): UnitRecord {
+  const timestampMs = Math.trunc(Number(timestamp ?? nowMs));
+  if (!Number.isSafeInteger(timestampMs))
+    check(false, `the timestamp is ${timestamp}; expected milliseconds since 1970`);
+  return {
+    key: bytesOf(key ?? null, "key"),
+    value: bytesOf(value, "value"),
+    headers: headers ? headerListOf(headers) : undefined,
+    timestamp: timestampMs,
+  };
+}
+
+function headerListOf(headers: IHeaders): UnitRecord["headers"] {
+  const list: { key: string; value: string | Uint8Array | null }[] = [];
+  for (const [key, values] of Object.entries(headers))
+    for (const value of Array.isArray(values) ? values : [values]) list.push({ key, value: bytesOf(value, "header") });
+  return list;
+}
+
+function bytesOf(value: unknown, field: string): string | Uint8Array | null {
+  if (value === null || typeof value === "string" || Buffer.isBuffer(value)) return value;
+  if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  const message = `the ${field} of a message must be a string or a Buffer, not of type ${typeof value}`;
+  throw Object.assign(new TypeError(message), { code: "ERR_INVALID_ARG_TYPE" });
+}
