@@ -18,6 +18,12 @@ const plainLogin = (password: string): CustomLogin => ({
 const clientWith = (options: Partial<KafkaOptions> = {}) =>
   new Kafka({ brokers: node.bootstrapServers, sasl: plainLogin("secret"), logger: silentLogger, ...options });
 
+async function readAll<Item>(consumer: AsyncIterable<Item>): Promise<Item[]> {
+  const records: Item[] = [];
+  for await (const record of consumer) records.push(record);
+  return records;
+}
+
 before(async () => {
   const properties = { "group.initial.rebalance.delay.ms": "0" };
   node = await startNode({ topics: { orders: 3, old: 1, fresh: 1 }, users: { shop: "secret" }, properties });
@@ -48,7 +54,7 @@ test("a custom assignor gets the bytes of its members, and onJoined gets its res
   };
   const joins: GroupJoin[] = [];
   const options = { group: "chosen", topics: "orders", from: "earliest", until: "end", value: text } as const;
-  const records = await Array.fromAsync(
+  const records = await readAll(
     kafka.consumer({ ...options, assignors: [assignor], onJoined: (join) => joins.push(join) }),
   );
   assert.deepEqual(
@@ -75,7 +81,7 @@ test("an assignor that throws or returns an invalid assignment ends the loop wit
       topics: "orders",
       assignors: [{ name: "own", assign }],
     });
-    await assert.rejects(Array.fromAsync(consumer), (error: Error) => message.test((error.cause as Error).message));
+    await assert.rejects(readAll(consumer), (error: Error) => message.test((error.cause as Error).message));
   }
   const assignors = [{ name: "own", assign: () => new Map() }];
   assert.throws(() => kafka.consumer({ group: "g", topics: "orders", protocol: "consumer", assignors }), /classic/);
