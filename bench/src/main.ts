@@ -16,6 +16,7 @@
  *   npm run bench -- connect          what a changed row costs from PostgreSQL to its topic, beside Debezium; [quick]
  *   npm run bench -- tiered           what segments in an object store cost, beside Apache Kafka; [quick]
  *   npm run bench -- lake             what a record costs from its topic to its table, beside Iceberg's sink; [quick]
+ *   npm run bench -- backup           MB/s and memory of a backup and a restore, for 1 GB and 10 GB; [quick]
  *   npm run bench -- web              memory and CPU of web pages that wait for records; [quick]
  *   npm run bench -- codec            our codecs against other npm clients'
  *   npm run bench -- import           what importing `samsa` and startNode() cost
@@ -39,6 +40,12 @@ switch (name) {
     const { runCompactionBench } = await import("./compaction.ts");
     useTemporaryDirectory();
     await runCompactionBench(words.includes("quick") ? "quick" : "full");
+    break;
+  }
+  case "backup": {
+    const { runBackupBench } = await import("./backup.ts");
+    useTemporaryDirectory();
+    await runBackupBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "groups": {

@@ -266,6 +266,8 @@ const suites: readonly Suite[] = [
   { name: "bulk", needs: ["kafka", "kcat"], brokers: both },
   { name: "disk-both-ways", needs: ["kafka", "python", "franz"], brokers: ["samsa"] },
   { name: "tiered-storage", needs: ["kafka", "tiered-plug-in", "s3-server"], brokers: ["samsa"] },
+  { name: "lost-directories", needs: ["kafka"], brokers: ["samsa"], core: true },
+  { name: "backups-under-load", needs: ["s3-server"], brokers: ["samsa"] },
   { name: "tiered-kills", needs: [], brokers: ["samsa"], core: true },
   { name: "mixed-tiered-storage", needs: ["kafka", "tiered-plug-in"], brokers: ["samsa"] },
   { name: "groups-both-ways", needs: ["kafka", "kcat"], brokers: ["samsa"], core: true },

@@ -345,6 +345,21 @@ test("of two backups at once only one gets the manifest; a hold keeps repartitio
   assert.equal((await purge())?.lowWatermark, 1);
 });
 
+test("a topic that a backup has yet to copy is not compacted until the hold is released", async () => {
+  await using cluster = await startCluster({ "log.cleaner.backoff.ms": "5" });
+  const configs = { "cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0" };
+  await cluster.admin.topics.create(["pending", "copied"].map((name) => ({ name, configs })));
+  const holds = new BrokerHolds(cluster.client, "AAAAAAAAAAAAAAAAAAAAAQ");
+  holds.pendingTopics = new Set(["pending"]);
+  await holds.begin();
+  const isCompacted = async (topic: string) => !(await cluster.read(topic)).records.includes("0 key=0");
+  for (let count = 0; count === 0 || !(await isCompacted("copied")); count++)
+    for (const topic of ["pending", "copied"]) await cluster.send(topic, String(count), "key");
+  assert.equal(await isCompacted("pending"), false);
+  await holds.release();
+  while (!(await isCompacted("pending")));
+});
+
 test("a user who cannot see a topic gets an error instead of a backup without it", async () => {
   await using cluster = await startCluster({ ...authorizer, "allow.everyone.if.no.acl.found": "true" }, { hidden: 1 });
   await cluster.admin.acls.create([

@@ -213,7 +213,7 @@ function nextSteps(
     ],
     [
       namesOf(({ name }) => name.endsWith("-changelog")),
-      "Before SQL or a streams application starts, delete its state directory, which may be ahead of these changelogs",
+      "Before SQL or a streams application starts, delete its state directory. Without exactly-once processing it repeats some records, as after a crash. Changelogs",
     ],
     [
       namesOf(({ configs }) => Boolean(configs["samsa.table.name"])),
