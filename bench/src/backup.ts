@@ -22,7 +22,9 @@ export async function runBackupBench(name: keyof typeof sizes): Promise<void> {
   console.log("| command | size | MB/s | peak memory |\n|---|--:|--:|--:|");
   for (const command of ["backup", "restore"] as const) {
     for (const { bytes, [command]: result } of [small, large])
-      console.log(`| \`${command}\` | ${bytes / 1e9} GB | ${(bytes / 1e6 / result.seconds).toFixed(0)} | ${result.peakMb.toFixed(0)} MB |`);
+      console.log(
+        `| \`${command}\` | ${bytes / 1e9} GB | ${(bytes / 1e6 / result.seconds).toFixed(0)} | ${result.peakMb.toFixed(0)} MB |`,
+      );
     if (large[command].peakMb <= small[command].peakMb * memoryGrowthMax) continue;
     console.error(`The memory of ${command} grows with the size.`);
     process.exitCode = 1;

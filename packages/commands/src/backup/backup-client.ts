@@ -32,7 +32,9 @@ const exportApi = { request: exportMetadataRequest, response: exportMetadataResp
 const brokersOwnTopics = /^__(?:consumer_offsets|transaction_state|share_group_state|remote_log_metadata)$/;
 const notPortableKeys: ReadonlySet<string> = new Set([
   ...[lastBackupKey, retentionResumeKey, unfinishedRestoreKey],
+  // These belong to a running reassignment.
   ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
+  ...["leader.replication.throttled.rate", "follower.replication.throttled.rate", "samsa.balancer.batch"],
 ]);
 
 export class BackupClient {

@@ -122,8 +122,13 @@ export class BackupLocation {
     const expired = numbers.slice(0, -keep);
     await this.#delete(expired.map(manifestKey));
     const unused = new Set((await this.recordsObjects()).keys());
-    for (const key of unused) if (!(Number(recordsPattern.exec(key)?.[1]) <= latest)) unused.delete(key);
-    for (const number of numbers.slice(-keep)) {
+    // Without an expired backup, only interrupted ones have left objects. They had the number of the latest.
+    const [lowest, kept] = expired.length === 0 ? [latest, [latest]] : [1, numbers.slice(-keep)];
+    for (const key of unused) {
+      const number = Number(recordsPattern.exec(key)?.[1]);
+      if (!(number >= lowest && number <= latest)) unused.delete(key);
+    }
+    for (const number of kept) {
       const manifest = await this.readManifest(number);
       if (manifest === undefined)
         throw new StartError(`${this.manifestUrl(number)} is damaged. No records are deleted until it is removed.`);

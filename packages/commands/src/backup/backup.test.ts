@@ -198,6 +198,8 @@ test("transactions under load are restored in all their partitions or in none, a
     assert.deepEqual(await values("left"), await values("right-offsets"));
     if (backup === "3") assert.notDeepEqual(await values("left"), []);
   }
+  const [restoredBatch = assert.fail()] = (await restored.read("open")).batches;
+  assert.ok(recordBatch.producerId(restoredBatch, 0) >= 2 ** 52, "the id was in use");
   await restored.send("open", "new");
   assert.deepEqual((await restored.read("open")).records, ["1 =behind the open transaction", "3 =new"]);
 });
@@ -323,6 +325,13 @@ test("--topics brings the schemas, and is refused if their ids mean other schema
   await register("other-value", "string");
   await cluster.json("restore", location, "--topics", "orders");
   assert.ok((await cluster.read("_schemas")).records.some((text) => text.includes("orders-value")));
+  // The subject is deleted for good together with its topic.
+  await cluster.json("backup", location);
+  const key = JSON.stringify({ keytype: "SCHEMA", subject: "orders-value", version: 1, magic: 1 });
+  await cluster.send("_schemas", null, key);
+  await cluster.admin.topics.delete(["orders"]);
+  await cluster.json("restore", location, "--topics", "orders");
+  assert.match((await cluster.read("_schemas")).records.at(-1) ?? "", /orders-value.*=\{/);
 });
 
 test("of two backups at once only one gets the manifest; a hold keeps repartition topics from being purged", async () => {
@@ -352,12 +361,15 @@ test("a topic that a backup has yet to copy is not compacted until the hold is r
   const holds = new BrokerHolds(cluster.client, "AAAAAAAAAAAAAAAAAAAAAQ");
   holds.pendingTopics = new Set(["pending"]);
   await holds.begin();
-  const isCompacted = async (topic: string) => !(await cluster.read(topic)).records.includes("0 key=0");
-  for (let count = 0; count === 0 || !(await isCompacted("copied")); count++)
-    for (const topic of ["pending", "copied"]) await cluster.send(topic, String(count), "key");
-  assert.equal(await isCompacted("pending"), false);
+  const firstOffset = async (topic: string) => Number.parseInt((await cluster.read(topic)).records[0] ?? "0", 10);
+  for (let round = 0; round < 3; round++) {
+    const before = await firstOffset("copied");
+    while ((await firstOffset("copied")) <= before)
+      for (const topic of ["copied", "pending"]) await cluster.send(topic, "value", "key");
+  }
+  assert.equal(await firstOffset("pending"), 0);
   await holds.release();
-  while (!(await isCompacted("pending")));
+  while ((await firstOffset("pending")) === 0);
 });
 
 test("a user who cannot see a topic gets an error instead of a backup without it", async () => {

@@ -12,11 +12,11 @@ const itemsPerRequest = 1000;
 
 type Warn = (text: string) => void;
 
-/** Resolves with the first of `count` producer ids that the cluster never gives to a producer. */
-export async function reserveProducerIds(client: BackupClient, count: number): Promise<number> {
+/** Keeps the cluster from giving out producer ids below `next`. Resolves with the number that it has given out. */
+export async function reserveProducerIds(client: BackupClient, next: number): Promise<number> {
   const [broker = -1] = await client.brokers();
-  const response = await client.send("reserving producer ids", broker, api, { producerIdCount: count });
-  return Number(response.firstProducerId);
+  const response = await client.send("reserving producer ids", broker, api, { nextProducerIdMin: next });
+  return Number(response.previousNextProducerId);
 }
 
 /** A setting that is refused does not stop the restore: it may name files or listeners of the old machines. */
@@ -37,7 +37,15 @@ export async function restoreSettings(
     const present = target.settings.find((each) => each.type === type && each.name === name)?.configs ?? {};
     const differing = keys.filter((key) => Object.hasOwn(present, key) && present[key] !== configs[key]);
     if (differing.length > 0) warn(`For ${title}, the cluster keeps its own values of ${shortList(differing)}.`);
-    const missing = Object.entries(configs).filter(([key]) => !Object.hasOwn(present, key));
+    const hasOwnTopics = target.topics.some(
+      ({ name: topic }) => topic !== "_schemas" && !target.unfinishedRestores.has(topic),
+    );
+    const harmful = keys.filter((key) => hasOwnTopics && /^log\.(?:retention|cleanup)\./.test(key));
+    if (harmful.length > 0)
+      warn(
+        `These settings could delete records of the cluster's other topics, and are not restored: ${shortList(harmful)}.`,
+      );
+    const missing = Object.entries(configs).filter(([key]) => !Object.hasOwn(present, key) && !harmful.includes(key));
     if (missing.length === 0) continue;
     const [all] = await admin.configs.alter([{ type, name, set: Object.fromEntries(missing) }]);
     for (const [key, value] of all?.error === undefined ? [] : missing) {

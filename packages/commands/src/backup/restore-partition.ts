@@ -1,8 +1,8 @@
 /**
  * Writes the batches of one partition to its leader, at their offsets.
  *
- * Invariants: the log ends at or above the end offset of the backup; no transaction stays open; every producer id is
- * in the range that was reserved for the restore, so that no batch of a later producer counts as a duplicate.
+ * Invariants: the log ends at or above the end offset of the backup; no transaction stays open; no producer of
+ * the cluster has or gets one of the producer ids, so that its batches cannot count as duplicates.
  */
 import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
@@ -16,8 +16,8 @@ export interface RestoreContext {
   readonly client: BackupClient;
   readonly location: BackupLocation;
   readonly transfer: Transfer;
-  /** Added to each producer id; 0 in a cluster that has not given out any. */
-  readonly firstProducerId: number;
+  /** The cluster had given out the producer ids below this one before the restore. */
+  readonly usedProducerIds: number;
 }
 
 export interface PartitionToRestore extends PartitionBackup {
@@ -28,12 +28,14 @@ export interface PartitionToRestore extends PartitionBackup {
   readonly connectorsToPause: readonly string[];
 }
 
+/** Added to producer ids that are in use in the cluster. No cluster counts that far. */
+export const movedProducerIdBase = 2 ** 52;
 const api = { request: restoreRecordsRequest, response: restoreRecordsResponse };
 const pausedState = JSON.stringify({ state: "PAUSED", "state.v2": "PAUSED" });
 
 /** Resolves with the number of transactions that were open, and are aborted. */
 export async function restorePartition(context: RestoreContext, saved: PartitionToRestore): Promise<number> {
-  const { client, location, transfer, firstProducerId } = context;
+  const { client, location, transfer, usedProducerIds } = context;
   const { topic, topicId, partition, startOffset } = saved;
   let endOffset = 0;
   const send = async (batches: Buffer, nextOffset: number, logStartOffset = -1): Promise<void> => {
@@ -55,7 +57,7 @@ export async function restorePartition(context: RestoreContext, saved: Partition
       if (lastOffset < startOffset) deletedBytes += bytes.length;
       else {
         nextOffset = lastOffset + 1;
-        if (!isLegacy) prepareBatch(bytes, firstProducerId, open);
+        if (!isLegacy) prepareBatch(bytes, usedProducerIds, open);
       }
     }
     await send(batches.subarray(deletedBytes), nextOffset);
@@ -80,11 +82,11 @@ export async function restorePartition(context: RestoreContext, saved: Partition
   return open.size;
 }
 
-function prepareBatch(batch: Buffer, firstProducerId: number, open: Map<number, number>): void {
+function prepareBatch(batch: Buffer, usedProducerIds: number, open: Map<number, number>): void {
   const savedId = recordBatch.producerId(batch, 0);
   if (savedId < 0) return;
-  const producerId = savedId + firstProducerId;
-  if (firstProducerId > 0) {
+  const producerId = savedId < usedProducerIds ? savedId + movedProducerIdBase : savedId;
+  if (producerId !== savedId) {
     recordBatch.setProducerId(batch, 0, producerId);
     recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
   }

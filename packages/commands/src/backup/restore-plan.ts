@@ -8,6 +8,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
 import { type GroupBackup, type Manifest, type Settings, sizeOf, type TopicBackup } from "./manifest.ts";
+import { movedProducerIdBase } from "./restore-partition.ts";
 import { Transfer } from "./transfer.ts";
 
 export interface RestoreSelection {
@@ -82,8 +83,7 @@ export async function planRestore(
       "The backup has ACLs, but the cluster has no authorizer. Set authorizer.class.name, or restore with --without-acls.",
     );
   const groups = selection.withoutGroups ? [] : await groupsToRestore(client, manifest, saved);
-  // The topic that was backed up has all its schemas, unless they were deleted on purpose.
-  const schemasToMerge = existing.has(schemasTopic) && existing.get(schemasTopic) !== schemas?.id ? schemas : undefined;
+  const schemasToMerge = existing.has(schemasTopic) ? schemas : undefined;
   return { target, topics, schemasToMerge, groups, warnings };
 }
 
@@ -141,7 +141,7 @@ async function groupsToRestore(
 }
 
 export interface CheckedRecords {
-  /** Above every producer id in the records. */
+  /** Above every producer id in the records, except those that an earlier restore has moved. */
   readonly producerIdCount: number;
   /** The time of the oldest batch, by topic. */
   readonly oldestTimestamps: ReadonlyMap<string, number>;
@@ -165,7 +165,8 @@ export async function checkRecords(
     let oldest = oldestTimestamps.get(name) ?? Number.POSITIVE_INFINITY;
     for (const { bytes, isLegacy } of storedBatches(batches)) {
       oldest = Math.min(oldest, isLegacy ? 0 : Number(recordBatch.maxTimestamp(bytes, 0)));
-      if (!isLegacy) producerIdCount = Math.max(producerIdCount, recordBatch.producerId(bytes, 0) + 1);
+      const producerId = isLegacy ? -1 : recordBatch.producerId(bytes, 0);
+      if (producerId < movedProducerIdBase) producerIdCount = Math.max(producerIdCount, producerId + 1);
     }
     oldestTimestamps.set(name, oldest);
     transfer.add(batches.length);

@@ -9,6 +9,7 @@ import { retentionResumeKey, unfinishedRestoreKey } from "@samsa/metadata/config
 import { configResourceType, errorCode } from "@samsa/protocol";
 import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
+import { StartError } from "../calling/start-error.ts";
 import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
 import { inChunks } from "./restore-metadata.ts";
 import { inRequests, type RestorePlan } from "./restore-plan.ts";
@@ -29,10 +30,7 @@ export async function createTopics(
   const ids = new Map<string, string>();
   for (const some of inRequests(creations))
     for (const { name, id } of allSucceeded(await admin.topics.create(some))) ids.set(name, id);
-  await untilAllBrokersHave(
-    client,
-    (metadata) => metadata.topics.filter(({ name, id }) => ids.get(name) === id).length === ids.size,
-  );
+  await untilAllBrokersHave(client, (metadata) => hasTopics(metadata, ids));
   return ids;
 }
 
@@ -43,8 +41,12 @@ export async function createTopics(
 export async function openTopics(
   client: BackupClient,
   { topics, target }: RestorePlan,
+  ids: ReadonlyMap<string, string>,
   oldestTimestamps: ReadonlyMap<string, number>,
 ): Promise<string[]> {
+  const [broker = -1] = await client.brokers();
+  if (!hasTopics(await client.exportMetadata(broker), ids))
+    throw new StartError("A topic was deleted or replaced during the restore, perhaps by a second restore.");
   const nowMs = Math.floor(client.cluster.world.clock.nowMs());
   const paused: string[] = [];
   const resources = topics.map(({ creation: { name, configs: own } }) => {
@@ -71,6 +73,10 @@ export async function openTopics(
     topics.every(({ saved }) => !metadata.unfinishedRestores.has(saved.name)),
   );
   return paused;
+}
+
+function hasTopics({ topics }: ExportedMetadata, ids: ReadonlyMap<string, string>): boolean {
+  return topics.filter(({ name, id }) => ids.get(name) === id).length === ids.size;
 }
 
 async function untilAllBrokersHave(client: BackupClient, has: (metadata: ExportedMetadata) => boolean): Promise<void> {

@@ -19,7 +19,14 @@ import { BackupLocation } from "./backup-location.ts";
 import { type Manifest, sizeOf, type TopicBackup } from "./manifest.ts";
 import { reserveProducerIds, restoreAccess, restoreGroup, restoreSettings } from "./restore-metadata.ts";
 import { restorePartition } from "./restore-partition.ts";
-import { checkRecords, planRestore, type RestoreSelection, selectedTopics, shortList } from "./restore-plan.ts";
+import {
+  checkRecords,
+  planRestore,
+  type RestorePlan,
+  type RestoreSelection,
+  selectedTopics,
+  shortList,
+} from "./restore-plan.ts";
 import { createTopics, openTopics } from "./restore-topics.ts";
 import { latestValues, runningConnectors } from "./saved-records.ts";
 import { Transfer } from "./transfer.ts";
@@ -133,7 +140,7 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     terminal.writeMessage(text);
   };
   for (const text of plan.warnings) warn(text);
-  if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge);
+  if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge, plan);
   const isWhole = options.topics === undefined;
   const total = ` of ${readableSize(sizeOf(topics))}`;
   const transfer = new Transfer(terminal, location.clock, "Restoring", () => total);
@@ -141,7 +148,7 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   let pausedRetention: string[];
   try {
     const ids = await createTopics(client, plan);
-    const firstProducerId = await reserveProducerIds(
+    const usedProducerIds = await reserveProducerIds(
       client,
       Math.max(checked.producerIdCount, manifest.nextProducerId) + producerIdMargin,
     );
@@ -160,12 +167,12 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
       })),
     );
     await transfer.each(partitions, async (partition) => {
-      const aborted = await restorePartition({ client, location, transfer, firstProducerId }, partition);
+      const aborted = await restorePartition({ client, location, transfer, usedProducerIds }, partition);
       abortedTransactions += aborted;
     });
     if (isWhole)
       await restoreAccess(client, { ...manifest, acls: options.withoutAcls ? [] : manifest.acls }, plan.target, warn);
-    pausedRetention = await openTopics(client, plan, checked.oldestTimestamps);
+    pausedRetention = await openTopics(client, plan, ids, checked.oldestTimestamps);
   } catch (error) {
     if (!isUserFacingError(error)) throw error;
     throw new StartError(
@@ -187,8 +194,19 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   });
 }
 
-async function mergeSchemas(client: BackupClient, location: BackupLocation, topic: TopicBackup): Promise<void> {
-  const saved = Array.from(await latestValues(location, topic), ([key, value]) => ({ key, value }));
+async function mergeSchemas(
+  client: BackupClient,
+  location: BackupLocation,
+  schemas: TopicBackup,
+  plan: RestorePlan,
+): Promise<void> {
+  // The registry that was backed up only lacks what was deleted on purpose, so it gets just these topics' subjects back.
+  const isSameRegistry = plan.target.topics.some(({ id }) => id === schemas.id);
+  const isNeeded = (key: string) =>
+    plan.topics.some(({ saved: { name } }) => key.includes(`"${name}-`) || key.includes(`:${name}-`));
+  const all = Array.from(await latestValues(location, schemas), ([key, value]) => ({ key, value }));
+  const saved = isSameRegistry ? all.filter(({ key }) => isNeeded(key)) : all;
+  if (saved.length === 0) return;
   const { conflict } = await restoreRegistry(client.kafka, saved);
   if (conflict !== undefined)
     throw new StartError(

@@ -47,7 +47,7 @@ export async function runningConnectors(location: BackupLocation, topic: TopicBa
   if (!topic.isCompacted || topic.partitionCount > 1) return [];
   const connectors = new Set<string>();
   const halted = new Set<string>();
-  let isConnect = false;
+  let isConnect = /connect.*config/i.test(topic.name);
   for await (const { key, value } of committedRecords(location, topic)) {
     isConnect ||= connectKey.test(key);
     if (!isConnect) return [];

@@ -39,7 +39,7 @@ export async function takeSnapshot(client: BackupClient, holds: BrokerHolds): Pr
 
 async function read(client: BackupClient, holds: BrokerHolds, before: ExportedMetadata): Promise<Snapshot> {
   const timestamp = client.cluster.world.clock.nowMs();
-  const groups = await readGroups(client);
+  const groups = await readGroups(client, before);
   const early = await offsetsAt(client, usableTopics(before).filter(hasPositions), "latest");
   const metadata = await holds.exportMetadata();
   const topics = usableTopics(metadata);
@@ -79,7 +79,9 @@ export async function offsetsAt(
   return new Map(topics.map(({ id, name }) => [id, (byTopic.get(name) ?? []).map(({ offset }) => offset)]));
 }
 
-async function readGroups({ admin }: BackupClient): Promise<GroupBackup[]> {
+async function readGroups({ kafka }: BackupClient, { unfinishedRestores }: ExportedMetadata): Promise<GroupBackup[]> {
+  // The admin client also reads the lag, and would wait for a topic that is being restored until the pause is over.
+  const admin = kafka.admin(unfinishedRestores.size > 0 ? { brokerTimeoutMs: 1000 } : {});
   const listed = await admin.groups.list();
   const idsOf = (isShare: boolean) =>
     listed.filter(({ type }) => (type.toLowerCase() === "share") === isShare).map(({ groupId }) => groupId);

@@ -1,6 +1,6 @@
 /**
  * RestoreMetadata (Samsa's own): the parts of a backup that Kafka's APIs cannot write. It adds SCRAM credentials without
- * their passwords, and reserves a range of producer ids for the restored batches.
+ * their passwords, and raises the next producer id above those of the restored batches.
  *
  * Invariant: an existing credential is never replaced.
  */
@@ -15,12 +15,10 @@ import { scramHashes, scramIterations } from "../users/scram.ts";
 const reservedProducerIdMax = 2 ** 50;
 
 export const restoreMetadata: ControlOperation<RestoreMetadataRequest, RestoreMetadataResponse> = {
-  handle({ image }, { producerIdCount, credentials }) {
+  handle({ image }, { nextProducerIdMin: nextProducerId, credentials }) {
     const refused = (message: string) => ({ records: [], response: refuse(invalidRequest(message)) });
-    const firstProducerId = image.nextProducerId ?? 0;
-    const nextProducerId = Number(firstProducerId) + Number(producerIdCount);
-    if (producerIdCount < 0 || nextProducerId > reservedProducerIdMax)
-      return refused(`${producerIdCount} producer ids cannot be reserved.`);
+    const previousNextProducerId = image.nextProducerId ?? 0;
+    if (nextProducerId > reservedProducerIdMax) return refused(`The producer id ${nextProducerId} is too high.`);
     const records: MetadataRecord[] = [];
     for (const { name, mechanism, iterations, ...keys } of credentials) {
       const hasValidIterations = iterations >= scramIterations.min && iterations <= scramIterations.max;
@@ -36,17 +34,21 @@ export const restoreMetadata: ControlOperation<RestoreMetadataRequest, RestoreMe
       const message = { name, mechanism, iterations, ...copies };
       records.push({ type: "UserScramCredentialRecord", version: 0, message });
     }
-    if (producerIdCount > 0)
+    if (nextProducerId > previousNextProducerId)
       records.push({
         type: "ProducerIdsRecord",
         version: 0,
         message: { brokerId: -1, brokerEpoch: -1, nextProducerId },
       });
-    return { records, isDivisible: true, response: { errorCode: errorCode.NONE, errorMessage: null, firstProducerId } };
+    return {
+      records,
+      isDivisible: true,
+      response: { errorCode: errorCode.NONE, errorMessage: null, previousNextProducerId },
+    };
   },
   refuse: (_request, error) => refuse(error),
 };
 
 function refuse({ code, message }: ApiError): RestoreMetadataResponse {
-  return { errorCode: code, errorMessage: message, firstProducerId: -1 };
+  return { errorCode: code, errorMessage: message, previousNextProducerId: -1 };
 }

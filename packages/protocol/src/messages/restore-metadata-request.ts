@@ -10,7 +10,7 @@ import { readElements, writeElements } from "../structs.ts";
 const emptyBuffer = Buffer.alloc(0);
 
 export interface RestoreMetadataRequest {
-  producerIdCount: Int64;
+  nextProducerIdMin: Int64;
   credentials: RestoreMetadataRequestRestoredCredential[];
 }
 
@@ -35,12 +35,12 @@ export const restoreMetadataRequest: MessageCodec<RestoreMetadataRequest> = mess
 });
 
 function readRestoreMetadataRequest(reader: Reader, version: number): RestoreMetadataRequest {
-  const producerIdCount = reader.int64("producerIdCount");
+  const nextProducerIdMin = reader.int64("nextProducerIdMin");
   const credentialsLength = reader.compactArrayLength(10, "credentials");
   const credentials = readElements(reader, version, credentialsLength, readRestoredCredential, "credentials");
   reader.skipTaggedFields();
   return {
-    producerIdCount,
+    nextProducerIdMin,
     credentials,
   };
 }
@@ -68,8 +68,8 @@ function writeRestoreMetadataRequest(
   version: number,
   message: Encodable<RestoreMetadataRequest>,
 ): void {
-  const producerIdCount = message.producerIdCount ?? 0;
-  writer.int64(producerIdCount, "producerIdCount");
+  const nextProducerIdMin = message.nextProducerIdMin ?? 0;
+  writer.int64(nextProducerIdMin, "nextProducerIdMin");
   const credentials = message.credentials ?? [];
   writer.compactArrayLength(credentials.length);
   writeElements(writer, version, credentials, writeRestoredCredential, "credentials");

@@ -9,7 +9,7 @@ import { messageCodec } from "../codec.ts";
 export interface RestoreMetadataResponse {
   errorCode: number;
   errorMessage: string | null;
-  firstProducerId: Int64;
+  previousNextProducerId: Int64;
 }
 
 export const restoreMetadataResponse: MessageCodec<RestoreMetadataResponse> = messageCodec({
@@ -26,12 +26,12 @@ export const restoreMetadataResponse: MessageCodec<RestoreMetadataResponse> = me
 function readRestoreMetadataResponse(reader: Reader, _version: number): RestoreMetadataResponse {
   const errorCode = reader.int16("errorCode");
   const errorMessage = reader.compactNullableString("errorMessage");
-  const firstProducerId = reader.int64("firstProducerId");
+  const previousNextProducerId = reader.int64("previousNextProducerId");
   reader.skipTaggedFields();
   return {
     errorCode,
     errorMessage,
-    firstProducerId,
+    previousNextProducerId,
   };
 }
 
@@ -44,7 +44,7 @@ function writeRestoreMetadataResponse(
   writer.int16(errorCode, "errorCode");
   const errorMessage = message.errorMessage ?? null;
   writer.compactNullableString(errorMessage, "errorMessage");
-  const firstProducerId = message.firstProducerId ?? 0;
-  writer.int64(firstProducerId, "firstProducerId");
+  const previousNextProducerId = message.previousNextProducerId ?? 0;
+  writer.int64(previousNextProducerId, "previousNextProducerId");
   writer.uvarint(0);
 }

@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { startNode } from "samsa";
 import { openSql } from "@samsa/sql/program";
+import { startNode } from "samsa";
 import { longTimeoutSettings, RunningCluster } from "../cluster/running-cluster.ts";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { run } from "../processes.ts";
@@ -55,7 +55,8 @@ test("a tiered topic is restored from S3 to three nodes, while its leader is sto
   await source.admin().topics.create([{ name: "events", configs }]);
   const count = 1200;
   const producer = source.producer();
-  for (let number = 0; number < count; number++) await producer.send("events", { value: String(number).padEnd(50_000) });
+  for (let number = 0; number < count; number++)
+    await producer.send("events", { value: String(number).padEnd(50_000) });
   await source.admin().records.delete([{ topic: "events", partition: 0, offset: 100 }]);
   await eventuallyEquals(async () => (await offsetOf(source, "events", "earliest-local")) > count / 2, true);
   await samsa(old.bootstrapServers, ["backup", "s3://lake/shop"], s3.environment);
@@ -66,7 +67,10 @@ test("a tiered topic is restored from S3 to three nodes, while its leader is sto
     const { topics, partitions, logDirs } = kafka.admin();
     await samsa(cluster.bootstrap, ["restore", "s3://lake/shop"], s3.environment);
     await partitions.reassign([{ topic: "events", partition: 0, replicas: cluster.ids }]);
-    await eventuallyEquals(async () => (await topics.describe(["events"]))[0]?.partitions?.[0]?.inSyncReplicas.length, 3);
+    await eventuallyEquals(
+      async () => (await topics.describe(["events"]))[0]?.partitions?.[0]?.inSyncReplicas.length,
+      3,
+    );
     await samsa(cluster.bootstrap, ["backup", "s3://lake/shop", "--force", "--keep", "1"], s3.environment);
     await topics.delete(["events"]);
     const restoring = samsa(cluster.bootstrap, ["restore", "s3://lake/shop"], s3.environment);
@@ -76,7 +80,10 @@ test("a tiered topic is restored from S3 to three nodes, while its leader is sto
     await cluster.stop((await topics.describe(["events"]))[0]?.partitions?.[0]?.leader ?? -1);
     await restoring;
     const expected = Array.from({ length: count - 100 }, (_, index) => `${index + 100} ${index + 100}`);
-    assert.deepEqual((await readAll(kafka, "events")).map(({ offset, value }) => `${offset} ${value}`), expected);
+    assert.deepEqual(
+      (await readAll(kafka, "events")).map(({ offset, value }) => `${offset} ${value}`),
+      expected,
+    );
   } finally {
     await cluster.close();
   }
@@ -98,7 +105,11 @@ test("a source connector and an exactly-once query continue after a restore with
     await using old = await startNode({ ...options, topics: { orders: 2 } });
     await samsa(old.bootstrapServers, ["connect", "add", "orders-in", "file-source", `file=${file}`, "topic=orders"]);
     await using db = await sqlOf(old.bootstrapServers);
-    const properties = { "processing.guarantee": "exactly_once_v2", "auto.offset.reset": "earliest", "commit.interval.ms": "50" };
+    const properties = {
+      "processing.guarantee": "exactly_once_v2",
+      "auto.offset.reset": "earliest",
+      "commit.interval.ms": "50",
+    };
     await db.run`CREATE STREAM orders (city VARCHAR) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON')`;
     await db.with({ properties }).run`CREATE TABLE counts AS SELECT city, COUNT(*) AS orders FROM orders GROUP BY city`;
     const appending = setInterval(() => appendFileSync(file, `{"city":"city ${written++ % 7}"}\n`), 2);

@@ -52,7 +52,10 @@ test("after the loss of all directories, Java's consumer continues, old records 
   const load = (async () => {
     const producer = kafka.producer({ compression: "gzip" });
     for (; isRunning; acknowledged += 10)
-      await producer.send("numbers", Array.from({ length: 10 }, (_, index) => ({ value: String(acknowledged + index) })));
+      await producer.send(
+        "numbers",
+        Array.from({ length: 10 }, (_, index) => ({ value: String(acknowledged + index) })),
+      );
   })();
   // The consumer stops in the middle of a batch.
   assert.equal((await readByJava(old.bootstrapServers, 25)).at(-1), 24);
