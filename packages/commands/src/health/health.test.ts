@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedBucket } from "@samsa/env/simulated";
+import { callCommand } from "../testing/call-command.ts";
 import { SimulatedCommands, type SimulatedCommandsOptions } from "../testing/simulated-commands.ts";
 
 const combined = ["broker", "controller"] as const;
@@ -81,6 +82,19 @@ fault(
     const [finding] = await cluster.findings("node-down");
     assert.match(finding.advice, /If it is lost for good, remove it:$/);
     await cluster.follow(finding);
+  },
+);
+
+fault(
+  "a broker that is cut off from the cluster is down, although its own metadata says that all is well",
+  async (cluster) => {
+    for (const other of ["node-1", "node-2"]) cluster.simulation.network.partition("node-3", other);
+    await cluster.pause(12_000);
+    const world = cluster.simulation.world("client");
+    const call = (...args: string[]) => callCommand({ brokers: "node-3:9092", world }, ["health", ...args]);
+    assert.match(String((await call()).output), /^WARNING node-down\n {2}Node 3 /);
+    assert.match(String((await call("--without", "2")).output), /^1 partition of orders would fall below/);
+    cluster.simulation.network.healAll();
   },
 );
 

@@ -12,7 +12,10 @@ export function checkSettings({ brokerConfigs }: ClusterState): Finding[] {
   const brokers = Array.from(brokerConfigs, ([id, entries]) => ({ id, entries, values: valuesOf(entries) }));
   return [...topicSynonyms.keys(), ...staticKeys].flatMap((key) => {
     const groups = Array.from(
-      Map.groupBy(brokers, ({ values }) => values.get(key) ?? ""),
+      Map.groupBy(
+        brokers.filter(({ values }) => values.has(key)),
+        ({ values }) => values.get(key) ?? "",
+      ),
       ([value, same]) => ({
         value,
         ids: same.map(({ id }) => id),
@@ -53,7 +56,16 @@ function valuesOf(entries: readonly ConfigEntry[]): Map<string, string> {
     value === null || source === "DEFAULT_CONFIG" || !brokerKeys.has(name) ? [] : [[name, value] as const],
   );
   const others = entries.filter(({ name }) => staticKeys.includes(name));
-  return new Map([...topicDefaultsOf(new Map(set)), ...others.map(({ name, value }) => [name, value ?? ""] as const)]);
+  return new Map([...knownDefaultsOf(new Map(set)), ...others.map(({ name, value }) => [name, value ?? ""] as const)]);
+}
+
+/** Older releases of Kafka accept values that are invalid today. Such a broker's defaults are not compared. */
+function knownDefaultsOf(settings: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  try {
+    return topicDefaultsOf(settings);
+  } catch {
+    return new Map();
+  }
 }
 
 /** Ranks the values by how many records they keep, so that the suggested one deletes nothing that a broker has kept. */

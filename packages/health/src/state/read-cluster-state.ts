@@ -4,18 +4,15 @@
  * Invariant: the controller is requested last, because without a quorum its requests block their connection.
  */
 import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
-import { serversRequest, serversResponse } from "@samsa/client/connections";
-import { Deadline } from "@samsa/client/internals";
-import { machineOf } from "@samsa/metadata/balancing";
 import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import type {
-  BrokerState,
   ClusterState,
   FailedRequest,
   HangingTransactionState,
   PartitionState,
   ReplicationState,
 } from "./cluster-state.ts";
+import { orError, readMetadata } from "./read-metadata.ts";
 
 export interface ReadStateOptions {
   /** How long a broker or the controller may take to respond before it counts as down; 5 s by default. */
@@ -23,7 +20,6 @@ export interface ReadStateOptions {
 }
 
 const defaultNodeTimeoutMs = 5000;
-const serversApi = { request: serversRequest, response: serversResponse, highestVersion: 0 };
 const topicKeys = [
   ...["min.insync.replicas", "cleanup.policy", "segment.bytes", "remote.storage.enable", unfinishedRestoreKey],
   ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
@@ -72,25 +68,8 @@ class StateReader {
   }
 
   async replicas(): Promise<Pick<ClusterState, "clusterId" | "brokers" | "partitions" | "topicConfigs">> {
-    const { cluster, topics: topicsAdmin } = this.#admin;
-    const topics = await topicsAdmin.list();
-    const { clusterId, brokers: registered } = await cluster.describe({ includeFenced: true }).catch((error) => {
-      // Brokers before Kafka 4.0 do not report fenced ones.
-      if (KafkaError.is(error) && error.code === "UNSUPPORTED_VERSION") return cluster.describe();
-      throw error;
-    });
-    const [brokers, topicConfigs] = await Promise.all([
-      Promise.all(
-        registered.map(
-          async (broker): Promise<BrokerState> => ({
-            ...(await this.#broker(broker)),
-            rack: broker.rack,
-            machine: machineOf([broker]),
-          }),
-        ),
-      ),
-      this.#topicConfigs(topics.map(({ name }) => name)),
-    ]);
+    const { clusterId, brokers, topics } = await readMetadata(this.#kafka, this.#nodeTimeoutMs);
+    const topicConfigs = await this.#topicConfigs(topics.map(({ name }) => name));
     const partitions = topics.flatMap(({ name: topic, partitions: ofTopic }) => {
       const configured = topicConfigs.get(topic)?.get("min.insync.replicas");
       return ofTopic.map(({ partition, leader, replicas, inSyncReplicas, offlineReplicas }) => ({
@@ -101,19 +80,6 @@ class StateReader {
     for (const id of new Set(partitions.flatMap(({ replicas }) => replicas)))
       if (!brokers.some((broker) => broker.id === id)) brokers.push({ id, address: undefined, status: "fenced" });
     return { clusterId, brokers: brokers.toSorted((a, b) => a.id - b.id), partitions, topicConfigs };
-  }
-
-  async #broker(broker: { id: number; host: string; port: number; isFenced: boolean }): Promise<BrokerState> {
-    const { id, host, port } = broker;
-    const address = `${host.includes(":") ? `[${host}]` : host}:${port}`;
-    if (broker.isFenced) return { id, address, status: "fenced" };
-    const { cluster } = this.#kafka;
-    const deadline = new Deadline(cluster.world.clock, this.#nodeTimeoutMs);
-    const message = () => ({ includeServers: true, includeHealth: true });
-    const response = await orError(cluster.send({ broker: id }, serversApi, message, { deadline }));
-    if (!KafkaError.is(response))
-      return { id, address, status: "up", health: response.ofBroker?.health, servers: response.ofBroker?.servers };
-    return { id, address, status: response.code === "UNSUPPORTED_VERSION" ? "up" : "unreachable" };
   }
 
   async #topicConfigs(names: readonly string[]): Promise<ClusterState["topicConfigs"]> {
@@ -184,11 +150,4 @@ class StateReader {
       this.failedRequests.push({ subject, reason });
     return outcomes.filter(({ error }) => error === undefined);
   }
-}
-
-function orError<Value>(request: Promise<Value>): Promise<Value | KafkaError> {
-  return request.catch((error: unknown) => {
-    if (KafkaError.is(error)) return error;
-    throw error;
-  });
 }
