@@ -32,6 +32,7 @@ export const paths = {
   javaClients: join(cacheDirectory, "java-clients"),
   streamsTests: join(cacheDirectory, "streams-tests"),
   streamsTestDriver: join(cacheDirectory, "streams-test-driver"),
+  kubernetes: join(cacheDirectory, "kubernetes"),
   postgres: join(cacheDirectory, "postgres"),
   registryClients: join(cacheDirectory, "registry-clients"),
   search: join(cacheDirectory, "search"),
@@ -89,6 +90,13 @@ function once(directory: string, key: string, install: () => void): void {
   mkdirSync(directory, { recursive: true });
   install();
   writeFileSync(stamp, key);
+}
+
+/** Installs programs of conda-forge into the folder `bin` of the directory. */
+function installConda(directory: string, packages: readonly string[]): void {
+  once(`${directory}-stamp`, packages.join(), () =>
+    sh("micromamba", ["create", "--yes", "--quiet", "--prefix", directory, "--channel", "conda-forge", ...packages]),
+  );
 }
 
 function dependency(group: string, artifact: string, version: string, classifier?: string): string {
@@ -324,6 +332,11 @@ function installPostgresServer(): void {
   });
 }
 
+function installKubernetes(): void {
+  debian("ip", ["iproute2"]);
+  installConda(paths.kubernetes, ["kubernetes-server", "kubernetes-client", "kubernetes-helm", "etcd"]);
+}
+
 export type Prerequisite =
   | "kafka"
   | "newer-kafka"
@@ -340,6 +353,8 @@ export type Prerequisite =
   | "streams-test-driver"
   | "chromium"
   | "prometheus"
+  | "systemd"
+  | "kubernetes"
   | "postgres"
   | "registry-clients"
   | "postgres-server"
@@ -378,6 +393,8 @@ export function install(needs: readonly Prerequisite[]): void {
     if (need === "tiered-plug-in") installTieredPlugIn();
     if (need === "redis") debian("redis-server", ["redis-server"]);
     if (need === "chromium") debian("chromium", ["chromium"]);
+    if (need === "systemd") debian("systemd-analyze", ["systemd"]);
+    if (need === "kubernetes") installKubernetes();
     if (need === "prometheus") debian("prometheus", ["prometheus"]);
     console.log(`installed ${need} (${((Date.now() - startedMs) / 1000).toFixed(1)} s)`);
   }

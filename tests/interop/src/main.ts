@@ -254,6 +254,8 @@ const suites: readonly Suite[] = [
   { name: "client-strangers", needs: ["python", "franz", "java-clients"], brokers: both },
   { name: "client-faults", needs: ["kafka"], brokers: both },
   { name: "encrypted-listeners", needs: ["kafka", "python"], brokers: both },
+  { name: "deploy-files", needs: ["prometheus", "systemd"], brokers: ["samsa"] },
+  { name: "kubernetes", needs: ["kubernetes"], brokers: ["samsa"] },
   { name: "metrics", needs: ["prometheus"], brokers: ["samsa"] },
   { name: "both-kinds-secured", needs: ["kafka", "python"], brokers: ["samsa"] },
   { name: "secured-by-restarts", needs: ["kafka"], brokers: ["samsa"] },

@@ -3,7 +3,7 @@
  * alerts for missing replicas fire when a node is killed.
  */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -150,6 +150,26 @@ test("every metric has samples, and the values match the load", async () => {
   assert.deepEqual(await valuesOf('sum(kafka_server_brokertopicmetrics_messagesin_total{topic="orders"})'), [1000]);
   assert.deepEqual(await valuesOf('sum(kafka_topic_partition_current_offset{topic="orders"})'), [1000]);
   assert.deepEqual(await valuesOf("sum(kafka_controller_kafkacontroller_activecontrollercount)"), [1]);
+});
+
+test("each panel of the dashboard has data, and the alerts use only metrics that the nodes have", async () => {
+  const read = (name: string) => readFileSync(join(import.meta.dirname, "../../../../deploy", name), "utf8");
+  const { panels } = JSON.parse(read("dashboard.json")) as { panels: { title: string; targets: [{ expr: string }] }[] };
+  await using kafka = new Kafka({ brokers: nodes.map(({ setup }) => setup.bootstrap) });
+  // The panel of errors needs one.
+  await kafka.admin().topics.create([{ name: "orders", partitions: 6 }]);
+  for (const { title, targets } of panels) {
+    const query = targets[0].expr.replaceAll("$job", "kafka").replaceAll("$__rate_interval", "1m");
+    await until(`the panel ${title}`, async () => (await valuesOf(query)).length > 0);
+  }
+  const missing: string[] = [];
+  for (const name of new Set(read("alerts.yml").match(/\b(kafka|samsa)_\w+/g)))
+    if ((await valuesOf(name)).length === 0) missing.push(name);
+  // These nodes have neither TLS nor remote storage.
+  assert.deepEqual(missing, [
+    "samsa_certificate_expiry_timestamp_seconds",
+    "kafka_server_brokertopicmetrics_remotecopylagsegments",
+  ]);
 });
 
 test("promtool reports no problem in the metrics except for Kafka's own names", async () => {

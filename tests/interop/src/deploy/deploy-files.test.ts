@@ -1,0 +1,67 @@
+/** The alerts and the systemd unit of deploy/. `metrics.test.ts` runs the queries against real nodes. */
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { run } from "../processes.ts";
+
+const deploy = join(import.meta.dirname, "../../../../deploy");
+const controller = "kafka_controller_kafkacontroller";
+const replicas = "kafka_server_replicamanager";
+
+/** For each alert: a metric, its values in a healthy cluster, and those with the fault, for each minute. */
+const faults: Readonly<Record<string, readonly [metric: string, healthy: string, faulty: string]>> = {
+  NodeDown: ["up", "1x70", "0x70"],
+  BrokerFenced: [`${controller}_fencedbrokercount`, "0x70", "1x70"],
+  NoActiveController: [`${controller}_activecontrollercount`, "1x70", "0x70"],
+  VoterBehind: ["samsa_quorum_voter_lag_seconds", "1x70", "0+60x70"],
+  PartitionsOffline: [`${controller}_offlinepartitionscount`, "0x70", "2x70"],
+  PartitionsBelowMinIsr: [`${replicas}_underminisrpartitioncount`, "0x70", "2x70"],
+  PartitionsUnderReplicated: [`${replicas}_underreplicatedpartitions`, "0x65 2x4", "2x70"],
+  UncleanElection: ["kafka_controller_controllerstats_uncleanleaderelections_total", "3x70", "3x40 4x29"],
+  LogDirectoryOffline: ["kafka_log_logmanager_offlinelogdirectorycount", "0x70", "1x70"],
+  DiskLow: ["samsa_disk_low", "0x70", "1x70"],
+  DiskFull: ["samsa_disk_full", "0x70", "1x70"],
+  CertificateExpires: ["samsa_certificate_expiry_timestamp_seconds", "9000000x70", "900000x70"],
+  RemoteStorageBehind: ["kafka_server_brokertopicmetrics_remotecopylagsegments", "1x70", "50x70"],
+  GroupStalled: ["kafka_consumergroup_current_offset", "0+5x70", "5x70"],
+};
+
+function ruleTest(failing: string | undefined) {
+  const labels = '{job="kafka",instance="node-1"}';
+  const series = Object.entries(faults).map(([name, [metric, healthy, faulty]]) => ({
+    series: metric + labels,
+    values: name === failing ? faulty : healthy,
+  }));
+  const expected = failing === undefined ? [] : [{ labels: `{alertname="Samsa${failing}"}`, value: 1 }];
+  return {
+    interval: "1m",
+    input_series: [...series, { series: `kafka_consumergroup_lag${labels}`, values: "10x70" }],
+    promql_expr_test: [
+      { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: "70m", exp_samples: expected },
+    ],
+  };
+}
+
+test("promtool fires each alert for its fault only, and none for a healthy cluster", async (context) => {
+  const rules = join(deploy, "alerts.yml");
+  assert.deepEqual(readFileSync(rules, "utf8").match(/(?<=alert: Samsa)\w+/g), Object.keys(faults));
+  const directory = mkdtempSync(join(tmpdir(), "samsa-alerts-"));
+  context.after(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, "tests.yml");
+  writeFileSync(
+    file,
+    JSON.stringify({ rule_files: [rules], tests: [undefined, ...Object.keys(faults)].map(ruleTest) }),
+  );
+  await run("promtool", ["test", "rules", file]);
+});
+
+test("systemd-analyze reports no problem in the unit", async () => {
+  // It exits with 0 for unknown keys.
+  const { stdout, stderr } = await run("systemd-analyze", ["verify", join(deploy, "samsa.service")]);
+  assert.deepEqual(
+    `${stdout}${stderr}`.split("\n").filter((line) => line.includes("samsa")),
+    [],
+  );
+});

@@ -1,0 +1,175 @@
+/**
+ * Runs pods as processes, each with its own network, host name and volume, and a new address at each start. It edits
+ * /etc/hosts, so it needs a mount namespace of its own.
+ */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Daemon, run, startDaemon } from "../processes.ts";
+import { samsaCommand } from "../targets.ts";
+import { bridgeAddress, type ControlPlane } from "./control-plane.ts";
+
+interface Probe {
+  readonly httpGet: { readonly path: string; readonly port: number };
+}
+
+interface Pod {
+  readonly metadata: { name: string; uid: string; labels: Record<string, string>; deletionTimestamp?: string };
+  readonly spec: {
+    readonly subdomain: string;
+    readonly containers: readonly [
+      {
+        readonly command: readonly string[];
+        readonly env: readonly { name: string; value?: string; valueFrom?: { fieldRef: { fieldPath: string } } }[];
+        readonly workingDir: string;
+        readonly readinessProbe: Probe;
+      },
+    ];
+  };
+}
+
+interface RunningPod {
+  readonly pod: Pod;
+  readonly address: string;
+  container: Daemon | undefined;
+  isReady: boolean;
+}
+
+export interface PodHooks {
+  beforeStart(name: string): Promise<void>;
+  beforeStop(name: string): Promise<void>;
+  /** A pod's readiness probe has failed. */
+  notReady(name: string, address: string): Promise<void>;
+}
+
+const pollMs = 300;
+
+export class FakeKubelet {
+  readonly #plane: ControlPlane;
+  readonly #directory: string;
+  readonly #hooks: PodHooks;
+  /** By uid. */
+  readonly #pods = new Map<string, RunningPod>();
+  #startCount = 0;
+
+  constructor(plane: ControlPlane, directory: string, hooks: PodHooks) {
+    this.#plane = plane;
+    this.#directory = directory;
+    this.#hooks = hooks;
+  }
+
+  /** The number of pods that were ever started. */
+  get startCount(): number {
+    return this.#startCount;
+  }
+
+  get logs(): string {
+    return Array.from(
+      this.#pods.values(),
+      ({ pod, container }) => `${pod.metadata.name}\n${container?.output().slice(-3000)}`,
+    ).join("\n");
+  }
+
+  /** Only ends by rejecting. */
+  async run(): Promise<never> {
+    const [node, args] = samsaCommand([]);
+    writeFileSync(join(this.#directory, "samsa"), `#!/bin/sh\nexec ${node} ${args.join(" ")} "$@"\n`, { mode: 0o755 });
+    this.#writeHosts();
+    await run("mount", ["--bind", join(this.#directory, "hosts"), "/etc/hosts"]);
+    for (; ; await sleep(pollMs)) {
+      const { items } = await this.#plane.request<{ items: Pod[] }>("GET", "pods");
+      await Promise.all(items.map((pod) => this.#reconcile(pod)));
+    }
+  }
+
+  async #reconcile(pod: Pod): Promise<void> {
+    const { name, uid, deletionTimestamp } = pod.metadata;
+    const running = this.#pods.get(uid) ?? (await this.#bind(pod));
+    if (deletionTimestamp !== undefined) {
+      await this.#hooks.beforeStop(name);
+      if (running.container?.process.exitCode === null) await running.container.end("SIGTERM", 120_000);
+      this.#pods.delete(uid);
+      this.#writeHosts();
+      await this.#plane.request("DELETE", `pods/${name}?gracePeriodSeconds=0`);
+      return;
+    }
+    if (running.container?.process.exitCode !== null) await this.#startContainer(running);
+    const { path, port } = pod.spec.containers[0].readinessProbe.httpGet;
+    const response = await fetch(`http://${running.address}:${port}${path}`).catch(() => undefined);
+    await response?.arrayBuffer();
+    const isReady = response?.ok === true;
+    if (!isReady) await this.#hooks.notReady(name, running.address);
+    if (isReady === running.isReady) return;
+    running.isReady = isReady;
+    const conditions = [{ type: "Ready", status: isReady ? "True" : "False", lastTransitionTime: new Date() }];
+    await this.#plane.request("PATCH", `pods/${name}/status`, { status: { phase: "Running", conditions } });
+  }
+
+  async #bind(pod: Pod): Promise<RunningPod> {
+    const { name, uid } = pod.metadata;
+    const running = { pod, address: `10.88.0.${10 + this.#startCount++}`, container: undefined, isReady: false };
+    this.#pods.set(uid, running);
+    this.#writeHosts();
+    await this.#plane.request("POST", `pods/${name}/binding`, { metadata: { name }, target: { name: "node" } });
+    const id = uid.slice(0, 8);
+    const script = [
+      `ip netns add ${id}`,
+      `ip link add v${id} type veth peer name eth0 netns ${id}`,
+      `ip link set v${id} master pods up`,
+      `ip -n ${id} address add ${running.address}/24 dev eth0`,
+      `ip -n ${id} link set eth0 up`,
+      `ip -n ${id} link set lo up`,
+    ];
+    await run("sh", ["-ec", script.join("\n")]);
+    return running;
+  }
+
+  async #startContainer(running: RunningPod): Promise<void> {
+    const { metadata, spec } = running.pod;
+    await this.#hooks.beforeStart(metadata.name);
+    const { command, workingDir } = spec.containers[0];
+    const volume = join(this.#directory, `volume-${metadata.name}`);
+    mkdirSync(volume, { recursive: true });
+    const script = [
+      `hostname ${metadata.name}`,
+      "mount -t tmpfs none /var/lib",
+      `mkdir ${workingDir}`,
+      `mount --bind ${volume} ${workingDir}`,
+      `cd ${workingDir}`,
+      'exec "$@"',
+    ];
+    const env = { ...variablesOf(running.pod), PATH: `${this.#directory}:${process.env.PATH}` };
+    const inPod = ["netns", "exec", metadata.uid.slice(0, 8), "unshare", "--uts", "sh", "-ec", script.join("\n"), "sh"];
+    running.container = startDaemon("ip", [...inPod, ...command], { env });
+  }
+
+  #writeHosts(): void {
+    const lines = Array.from(
+      this.#pods.values(),
+      ({ address, pod: { metadata, spec } }) =>
+        `${address} ${metadata.name}.${spec.subdomain}.default.svc.cluster.local ${metadata.name}\n`,
+    );
+    writeFileSync(join(this.#directory, "hosts"), `127.0.0.1 localhost\n${lines.join("")}`);
+  }
+}
+
+export async function createPodNetwork(): Promise<void> {
+  const script = [
+    "mount -t tmpfs none /run",
+    "ip link set lo up",
+    "ip link add pods up type bridge",
+    `ip address add ${bridgeAddress}/24 dev pods`,
+  ];
+  await run("sh", ["-ec", script.join("\n")]);
+}
+
+function variablesOf({ metadata, spec }: Pod): Record<string, string> {
+  const variables: Record<string, string> = {};
+  for (const { name, value = "", valueFrom } of spec.containers[0].env) {
+    const label = /^metadata\.labels\['(.*)'\]$/.exec(valueFrom?.fieldRef.fieldPath ?? "")?.[1];
+    const field = label === undefined ? metadata.name : (metadata.labels[label] ?? "");
+    const expanded = value.replaceAll(/\$\((\w+)\)/g, (reference, other: string) => variables[other] ?? reference);
+    variables[name] = valueFrom === undefined ? expanded : field;
+  }
+  return variables;
+}

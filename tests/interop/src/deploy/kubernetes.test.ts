@@ -1,0 +1,17 @@
+/** The Helm chart on a real control plane. Images, volumes, DNS and liveness probes are not part of this. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+
+test("the chart installs, rolls with slow followers, and scales to four nodes and back without a failed send", (context) => {
+  const directory = mkdtempSync(join(tmpdir(), "samsa-kubernetes-"));
+  context.after(() => rmSync(directory, { recursive: true, force: true }));
+  const asRoot = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
+  const namespaces = [...asRoot, "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
+  const program = [process.execPath, join(import.meta.dirname, "helm-scenario.ts"), directory];
+  const options = { stdio: "inherit", timeout: 1_200_000, killSignal: "SIGKILL" } as const;
+  assert.equal(spawnSync("unshare", [...namespaces, ...program], options).status, 0);
+});
