@@ -123,10 +123,14 @@ export interface FileSystem {
   makeDirectory(path: string): Promise<void>;
   /** Atomic. Replaces an existing file at `to`. */
   rename(from: string, to: string): Promise<void>;
+  /** Synchronous `rename`. */
+  renameNow(from: string, to: string): void;
   /** Like `rename`, but fails with EEXIST if `to` exists. A crash can leave the file with both names. */
   renameToNew(from: string, to: string): Promise<void>;
   /** Removes a file; fails with ENOENT if it does not exist. */
   remove(path: string): Promise<void>;
+  /** Synchronous `remove`. */
+  removeNow(path: string): void;
   /** Removes a directory and everything in it. Does nothing if it does not exist. */
   removeTree(path: string): Promise<void>;
   /** Returns the whole content of a (small) file. */

@@ -9,6 +9,7 @@ export { BoundedMap } from "./common/bounded-map.ts";
 export { errorOf, messageOf } from "./common/errors.ts";
 export { readableDuration, readableSize } from "./common/readable-units.ts";
 export { sleep } from "./common/sleep.ts";
+export { type DirectoryJournal, disklessCacheMarkName, type JournalStatus } from "./directory-journal.ts";
 export { DiskTimeLeft, type DiskUsage, isDiskLow } from "./disk-time-left.ts";
 export {
   type File,

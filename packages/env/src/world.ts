@@ -3,6 +3,7 @@
  * parameter.
  */
 import type { Clock } from "./clock.ts";
+import type { DirectoryJournal } from "./directory-journal.ts";
 import type { FileSystem } from "./file-system.ts";
 import type { Http } from "./http.ts";
 import type { Logger } from "./logger.ts";
@@ -18,6 +19,8 @@ export interface World {
   readonly http: Http;
   readonly threads: ThreadPool;
   readonly logger: Logger;
+  /** Only on a diskless node. */
+  readonly journal?: DirectoryJournal;
   /**
    * The start value of counters that wrap around after 2^31 - 1; 0 if undefined. In a simulated world it is shortly
    * before that.

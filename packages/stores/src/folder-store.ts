@@ -125,18 +125,22 @@ export class FolderStore implements ObjectStore {
     yield* this.#listIn(directory, prefix);
   }
 
-  async *#listIn(directory: string, prefix: string): AsyncIterable<StoredObject> {
+  /** An object that is deleted during the listing may have a successor, so the names after it are read again. */
+  async *#listIn(directory: string, prefix: string, after = ""): AsyncIterable<StoredObject> {
     const names = await this.#attempt(async () => {
       const path = this.#path(directory.slice(0, -1));
       return (await this.#files.status(path)) === undefined ? [] : this.#files.list(path);
     });
+    let isOutdated = false;
     for (const name of names) {
       const key = directory + name;
-      if (!key.startsWith(prefix) || name.endsWith(unfinishedSuffix)) continue;
+      if (name <= after || !key.startsWith(prefix) || name.endsWith(unfinishedSuffix)) continue;
       const status = await this.#attempt(() => this.#files.status(this.#path(key)));
       if (status?.isDirectory === true) yield* this.#listIn(`${key}/`, prefix);
       else if (status !== undefined) yield { key, sizeInBytes: status.size };
+      else isOutdated = true;
     }
+    if (isOutdated) yield* this.#listIn(directory, prefix, names.at(-1));
   }
 
   #path(key: string): string {

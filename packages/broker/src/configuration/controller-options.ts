@@ -6,7 +6,7 @@ import { isControllerListener } from "./node-config-check.ts";
 
 export function controllerConfig(
   config: NodeConfig,
-  cluster: { clusterId: string; bootstrapRecords: readonly MetadataRecord[] },
+  cluster: { clusterId: string; bootstrapRecords: readonly MetadataRecord[]; isDiskless: boolean },
 ): ControllerConfig {
   const { topics, metadataLog, brokerLifecycle } = config;
   return {
@@ -20,6 +20,7 @@ export function controllerConfig(
     idleIntervalMsMax: metadataLog.idleIntervalMsMax,
     bootstrapRecords: cluster.bootstrapRecords,
     staticProperties: config.properties,
+    isDiskless: cluster.isDiskless,
   };
 }
 

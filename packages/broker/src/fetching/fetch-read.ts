@@ -80,7 +80,7 @@ export function fetchOffsetLimit(partition: Partition, isolation: FetchIsolation
     case "lastStableOffset":
       return partition.log.lastStableOffset;
     case "logEnd":
-      return partition.log.logEndOffset;
+      return partition.readableEndOffset;
   }
 }
 

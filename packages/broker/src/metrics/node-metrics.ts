@@ -13,6 +13,7 @@ import { writeClientMetrics } from "./families/write-client-metrics.ts";
 import { QuorumFamilies, writeControllerMetrics } from "./families/write-controller-metrics.ts";
 import { writeGroupMetrics } from "./families/write-group-metrics.ts";
 import { writeHealthMetrics } from "./families/write-health-metrics.ts";
+import { writeJournalMetrics } from "./families/write-journal-metrics.ts";
 import { writePartitionMetrics } from "./families/write-partition-metrics.ts";
 import { writeRemoteStorageMetrics } from "./families/write-remote-storage-metrics.ts";
 import { writeRequestMetrics } from "./families/write-request-metrics.ts";
@@ -58,7 +59,7 @@ export class NodeMetrics {
   }
 
   *#families(text: MetricsText, process: ProcessMetrics): MetricsPageSteps {
-    const { clock } = this.#world;
+    const { clock, journal } = this.#world;
     const { services, listeners, ownController: own } = this.#parts;
     const { roles } = services.config;
     yield* this.#node.write(text, process);
@@ -73,6 +74,7 @@ export class NodeMetrics {
     yield* writePartitionMetrics(text, services);
     const { remoteStorage } = this.#parts;
     if (remoteStorage !== undefined) yield* writeRemoteStorageMetrics(text, remoteStorage);
+    if (journal !== undefined) yield* writeJournalMetrics(text, journal.status());
     yield* writeGroupMetrics(text, services.groups, this.#logEnds);
   }
 }

@@ -57,7 +57,8 @@ export async function openNode(world: World, options: OpenNodeOptions): Promise<
   const tls = await NodeTls.open(world, { config, configuration });
   const startup = new NodeStartup(world, { ...options, tls, interNodeSecurity: interNodeSecurityOf(config, tls) });
   try {
-    await startup.unlessBroken(checkControllerIdentity(world, startup.options));
+    // A diskless node has fenced its predecessor, which may still respond.
+    if (world.journal === undefined) await startup.unlessBroken(checkControllerIdentity(world, startup.options));
     const parts = await openParts(startup, configuration);
     await join(startup, parts);
     startup.started();

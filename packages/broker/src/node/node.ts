@@ -249,6 +249,7 @@ class RunningNode implements Node {
     const world = this.#world;
     const identity = this.#identity;
     const startedMs = world.clock.monotonicMs();
+    void world.journal?.ended.then((reason) => this.#stopping === undefined && this.#fail(reason));
     try {
       const { promise: aborted } = this.#abort;
       this.#parts = await openNode(world, { ...identity, aborted, onFault: (error) => this.#fail(error) });

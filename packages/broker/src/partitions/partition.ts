@@ -4,9 +4,9 @@
  *
  * Invariants: only the leader appends for clients; a follower's log changes by `follow` alone, and never while the
  * leadership changes; the high watermark is the offset up to which all in-sync replicas have the log, or with a single
- * replica the end of what is written; `appendedBytes` never decreases.
+ * replica the end of what is written, and on a diskless node stored; `appendedBytes` never decreases.
  */
-import type { SharedBuffer } from "@samsa/env";
+import type { DirectoryJournal, SharedBuffer } from "@samsa/env";
 import type {
   AppendAtOffsetsRequest,
   AppendOrigin,
@@ -91,6 +91,8 @@ export interface RecordPosition {
 export interface PartitionContext extends LeaderContext {
   /** Undefined if the node has no remote storage. */
   readonly remoteRecords?: RemoteRecords | undefined;
+  /** Undefined unless the node is diskless. */
+  readonly journal?: DirectoryJournal | undefined;
   readonly traffic: TrafficCounters;
   /** Runs `callback` at the end of the turn. */
   defer(callback: () => void): void;
@@ -118,6 +120,8 @@ export class Partition {
   #replicaCount = 0;
   /** Undefined if another node leads, or if there are no other replicas. */
   #leadership: PartitionLeadership | undefined;
+  /** On a diskless node the store takes the place of the other replicas. */
+  readonly #journal: DirectoryJournal | undefined;
   /** Created for the first waiter. */
   #waiters: WaiterList<PartitionWaiter> | undefined;
   /** Created when somebody first waits for other replicas. */
@@ -147,6 +151,9 @@ export class Partition {
     this.#context = options.context;
     this.traffic = this.#context.traffic.of(log.topic);
     this.#image = options.image;
+    this.#journal = this.#context.journal;
+    // The log is new or was loaded from the store, and readers may have seen all of it.
+    if (this.#journal !== undefined) log.updateHighWatermark(log.logEndOffset);
     this.#noteImage();
     if (this.isLeader) this.#lead({ isNewEpoch: true });
     if (this.#replicaCount > 1) this.#context.leadershipChanged(this);
@@ -167,6 +174,15 @@ export class Partition {
 
   get isLeader(): boolean {
     return this.#leads && this.#removedError === 0;
+  }
+
+  get isDiskless(): boolean {
+    return this.#journal !== undefined;
+  }
+
+  /** The end of the log for readers that may read uncommitted records. What the store lacks is shown to nobody. */
+  get readableEndOffset(): number {
+    return this.#journal === undefined ? this.log.logEndOffset : this.log.highWatermark;
   }
 
   get isRemoved(): boolean {
@@ -247,7 +263,7 @@ export class Partition {
   checkLeader(currentLeaderEpoch: number): number {
     const error = this.#epochError(currentLeaderEpoch);
     if (error !== errorCode.NONE) return error;
-    if (!this.#leads) return errorCode.NOT_LEADER_OR_FOLLOWER;
+    if (!this.#leads || this.#journal?.hasEnded === true) return errorCode.NOT_LEADER_OR_FOLLOWER;
     return this.log.failure === undefined ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR;
   }
 
@@ -408,9 +424,12 @@ export class Partition {
     return this.#inSyncCount === this.#minInSyncReplicas;
   }
 
-  /** Whether fewer replicas are in sync than `min.insync.replicas` requires; it cannot require more than there are. */
+  /**
+   * Whether fewer replicas are in sync than `min.insync.replicas` requires; it cannot require more than there are. On a
+   * diskless node: whether the store is unavailable or too far behind.
+   */
   get underMinInSyncReplicas(): boolean {
-    return this.#inSyncCount < this.#minInSyncReplicas;
+    return this.#inSyncCount < this.#minInSyncReplicas || this.#journal?.problem !== undefined;
   }
 
   /** The same for what was appended already: a replica that is about to be in sync counts. */
@@ -561,6 +580,10 @@ export class Partition {
     this.appendedBytes += bytes;
     // Records that were being written when another node became the leader are not committed, and may be truncated.
     if (!this.isLeader) return;
+    if (this.#journal !== undefined) {
+      this.#commitWhenStored(this.#journal);
+      return;
+    }
     if (this.#leadership === undefined) {
       this.log.updateHighWatermark(this.log.logEndOffset);
       this.#commitWaits?.reached(this.log.highWatermark);
@@ -568,11 +591,23 @@ export class Partition {
     if (this.#waiters !== undefined && this.#waiters.size > 0) this.#wakeWaiters();
   }
 
+  #commitWhenStored(journal: DirectoryJournal): void {
+    const endOffset = this.log.logEndOffset;
+    if (endOffset <= this.log.highWatermark) return;
+    journal.whenStored((error) => {
+      if (error !== undefined) this.#commitWaits?.end(errorCode.NOT_LEADER_OR_FOLLOWER);
+      if (error !== undefined || !this.isLeader || endOffset <= this.log.highWatermark) return;
+      this.log.updateHighWatermark(endOffset);
+      this.#commitWaits?.reached(endOffset);
+      this.#wakeWaiters();
+    });
+  }
+
   /** Returns whether the high watermark has risen; the waiters were notified then. */
   #raiseHighWatermark(): boolean {
     const { log } = this;
     const leadership = this.#leadership;
-    if (leadership === undefined || this.underMinInSyncReplicas) return false;
+    if (leadership === undefined || this.isDiskless || this.underMinInSyncReplicas) return false;
     const highWatermark = leadership.highWatermark(log.logEndOffset);
     if (highWatermark <= log.highWatermark) return false;
     log.updateHighWatermark(highWatermark);

@@ -4,7 +4,7 @@
  * Invariants: callbacks are never called synchronously; the caller of `read` owns its result. `deleteBefore` is called
  * only for what a snapshot contains, so it may raise the high watermark too.
  */
-import type { Clock } from "@samsa/env";
+import type { Clock, DirectoryJournal } from "@samsa/env";
 import type { LogConfig, PartitionLog } from "@samsa/log";
 import { defaultLogConfig } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
@@ -32,8 +32,10 @@ export function metadataLogConfig(config: MetadataLogConfig): LogConfig {
 export class MetadataLog implements ReplicatedLog {
   readonly #log: PartitionLog;
   readonly #clock: Clock;
+  readonly #journal: DirectoryJournal | undefined;
 
-  constructor(log: PartitionLog, clock: Clock) {
+  constructor(log: PartitionLog, clock: Clock, journal?: DirectoryJournal) {
+    this.#journal = journal;
     this.#log = log;
     this.#clock = clock;
   }
@@ -74,7 +76,9 @@ export class MetadataLog implements ReplicatedLog {
   }
 
   sync(done: (error: Error | undefined) => void): void {
-    this.#log.flush(done);
+    const journal = this.#journal;
+    if (journal === undefined) this.#log.flush(done);
+    else this.#log.flush((error) => (error === undefined ? journal.whenStored(done) : done(error)));
   }
 
   truncateTo(offset: number): Promise<void> {

@@ -49,7 +49,7 @@ export async function openRaft(world: World, options: OpenRaftOptions): Promise<
     nodeId: config.nodeId,
     directoryId,
     directory,
-    log: new MetadataLog(log, world.clock),
+    log: new MetadataLog(log, world.clock, world.journal),
     serde: metadataRecordSerde,
     staticVoters: staticVoters(config, advertised),
     endpoints: controllerEndpoints(config, advertised),

@@ -8,7 +8,7 @@
 
 import type { BrokerAddress, ConnectionSettings } from "@samsa/client/connections";
 import { Connections } from "@samsa/client/connections";
-import type { Logger, Timer, World } from "@samsa/env";
+import type { DirectoryJournal, Logger, Timer, World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { type BrokerRegistration, emptyImage, type MetadataImage } from "@samsa/metadata/image";
 import { TrafficCounters } from "../metrics/topic-counters.ts";
@@ -35,6 +35,7 @@ export interface ReplicationOptions {
 
 export class Replication implements PartitionContext, ReplicaFetcherContext {
   readonly world: World;
+  readonly journal: DirectoryJournal | undefined;
   readonly nodeId: number;
   readonly logger: Logger;
   readonly connections: Connections;
@@ -64,6 +65,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
     const { world, nodeId, connectionSettings, configuration } = options;
     this.#options = options;
     this.world = world;
+    this.journal = world.journal;
     this.nodeId = nodeId;
     this.logger = world.logger.child("Replication");
     this.connections = new Connections(world, connectionSettings);

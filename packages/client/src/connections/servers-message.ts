@@ -4,7 +4,7 @@
  * user can change them.
  */
 
-import type { DiskUsage } from "@samsa/env";
+import type { DiskUsage, JournalStatus } from "@samsa/env";
 import type { MessageCodec, Reader } from "@samsa/protocol";
 import { type DescribeClusterRequest, describeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
 import {
@@ -52,6 +52,8 @@ export interface ServersOfBroker {
   readonly servers: readonly ServerDescription[];
   /** Only on request, and for users who may describe the cluster. */
   readonly health?: BrokerHealth;
+  /** Only from a diskless node, and for users who may describe the cluster. */
+  readonly journal?: JournalStatus;
 }
 
 export interface ServersRequest extends DescribeClusterRequest {

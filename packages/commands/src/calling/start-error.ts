@@ -15,6 +15,7 @@ const namesOfRefusals: ReadonlySet<string> = new Set([
   "FileSystemError",
   "ObjectStoreError",
   "NodeStartError",
+  "DisklessError",
   "QuorumRefusedError",
   "UnsupportedFeatureLevelError",
   "MetadataFileError",

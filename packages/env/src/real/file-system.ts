@@ -52,6 +52,8 @@ export const realFileSystem: FileSystem = {
 
   rename: (from, to) => attempt("rename", from, () => fs.promises.rename(from, to)),
 
+  renameNow: (from, to) => attemptNow("rename", from, () => fs.renameSync(from, to)),
+
   renameToNew: (from, to) =>
     attempt("rename", from, async () => {
       await fs.promises.link(from, to);
@@ -59,6 +61,8 @@ export const realFileSystem: FileSystem = {
     }),
 
   remove: (path) => attempt("remove", path, () => fs.promises.unlink(path)),
+
+  removeNow: (path) => attemptNow("remove", path, () => fs.unlinkSync(path)),
 
   removeTree: (path) => attempt("removeTree", path, () => fs.promises.rm(path, { recursive: true, force: true })),
 

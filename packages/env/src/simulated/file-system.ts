@@ -114,6 +114,11 @@ export class SimulatedFileSystem implements FileSystem {
     return this.call("rename", from, () => this.#disk.rename(from, to));
   }
 
+  renameNow(from: string, to: string): void {
+    this.now("rename", from);
+    this.#disk.rename(from, to);
+  }
+
   renameToNew(from: string, to: string): Promise<void> {
     return this.call("rename", from, () => {
       if (this.#disk.find(to) !== undefined)
@@ -124,6 +129,11 @@ export class SimulatedFileSystem implements FileSystem {
 
   remove(path: string): Promise<void> {
     return this.call("remove", path, () => this.#disk.remove(path));
+  }
+
+  removeNow(path: string): void {
+    this.now("remove", path);
+    this.#disk.remove(path);
   }
 
   removeTree(path: string): Promise<void> {

@@ -30,7 +30,7 @@ export interface BrokerRegistrationResult extends BrokerRegistrationResponse {
 
 export const registerBroker: ControlOperation<BrokerRegistrationRequest, BrokerRegistrationResult> = {
   handle(state, request, context) {
-    const error = identityError(state, request) ?? directoryError(state, request) ?? featureError(state, request);
+    const error = disklessError(state, request.brokerId) ?? identityError(state, request) ?? directoryError(state, request) ?? featureError(state, request);
     if (error !== undefined) return { records: [], response: refuse(error) };
     const existing = state.image.cluster.broker(request.brokerId);
     const sameIncarnation = existing?.incarnationId === request.incarnationId ? existing : undefined;
@@ -61,7 +61,9 @@ export const registerBroker: ControlOperation<BrokerRegistrationRequest, BrokerR
 };
 
 export const registerController: ControlOperation<ControllerRegistrationRequest, ControllerRegistrationResponse> = {
-  handle(_state, request) {
+  handle(state, request) {
+    const error = disklessError(state, request.controllerId);
+    if (error !== undefined) return { records: [], response: registerController.refuse(request, error) };
     const record = registerControllerRecord({
       id: request.controllerId,
       incarnationId: request.incarnationId,
@@ -81,6 +83,11 @@ function newIncarnationRecords(state: ControlState, brokerId: number, clean: boo
   return clean
     ? electionRecords(state, { remove: brokerId }, isInIsr(brokerId))
     : electionRecords(state, { uncleanShutdown: brokerId }, isInIsrOrElr(brokerId));
+}
+
+function disklessError({ config }: ControlState, nodeId: number): ApiError | undefined {
+  if (config.isDiskless !== true || nodeId === config.nodeId) return undefined;
+  return { code: errorCode.INVALID_REGISTRATION, message: "A diskless node accepts no other nodes." };
 }
 
 function identityError(state: ControlState, request: BrokerRegistrationRequest): ApiError | undefined {

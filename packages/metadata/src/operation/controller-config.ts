@@ -23,4 +23,6 @@ export interface ControllerConfig {
   readonly bootstrapRecords: readonly MetadataRecord[];
   /** The keys in the node's configuration file. */
   readonly staticProperties: ReadonlyMap<string, string>;
+  /** No other node may register, and new topics without compaction are tiered. */
+  readonly isDiskless?: boolean;
 }

@@ -14,6 +14,7 @@ import type {
   CreateTopicsResponseCreatableTopicResult,
 } from "@samsa/protocol/messages/create-topics-response";
 import { createdTopicConfigs } from "../configuration/describe-configs.ts";
+import { topicValue } from "../configuration/topic-config.ts";
 import { newTopicConfigs } from "../configuration-changes/configuration-control.ts";
 import {
   type ApiError,
@@ -171,6 +172,7 @@ function createTopic(
   if ("code" in configs) return configs;
   const identity = extractTopicIdentity(configs, state, context);
   if (identity !== undefined && "code" in identity) return identity;
+  if (isTieredByDefault(state, topic.name, configs)) configs.set(tieredKey, "true");
   const configChange = newTopicConfigs(state, topic.name, configs);
   if (configChange.error !== undefined) return configChange.error;
   const assignment = topic.assignments.length > 0 ? manualAssignment(state, topic) : automaticAssignment(state, topic);
@@ -196,6 +198,16 @@ function createTopic(
       configs: described(configs),
     },
   };
+}
+
+const tieredKey = "remote.storage.enable";
+
+/** A diskless node downloads its directory at each start, so old segments should not be in it. */
+function isTieredByDefault(state: ControlState, name: string, configs: ReadonlyMap<string, string>): boolean {
+  if (state.config.isDiskless !== true || configs.has(tieredKey) || name.startsWith("__")) return false;
+  const broker = nodeConfiguration(state.image.configurations, state.config);
+  const policy = topicValue("cleanup.policy", configs, broker);
+  return broker.boolean("remote.log.storage.system.enable") && !(Array.isArray(policy) && policy.includes("compact"));
 }
 
 function topicConfigs(topic: CreateTopicsRequestCreatableTopic): Map<string, string> | ApiError {

@@ -36,6 +36,7 @@ export const describeCluster = defineHandler({
       exchange.respond({ ...error, controllerId: -1, clusterAuthorizedOperations: authorizedOperationsOmitted });
       return;
     }
+    const { journal } = services.world;
     const onController = connection.role === "controller";
     exchange.respond({
       endpointType: onController ? endpointType.controller : endpointType.broker,
@@ -52,6 +53,7 @@ export const describeCluster = defineHandler({
           servers: services.config.describeServers?.() ?? [],
           ...(request.includeHealth === true &&
             connection.allows("DESCRIBE", clusterResource) && { health: services.health() }),
+          ...(journal !== undefined && connection.allows("DESCRIBE", clusterResource) && { journal: journal.status() }),
         },
       }),
     });

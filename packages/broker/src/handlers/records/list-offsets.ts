@@ -111,8 +111,8 @@ class OffsetLookup {
     return this.#request.replicaId === consumerReplicaId;
   }
 
-  #bound({ log }: Partition): number {
-    if (!this.#fromConsumer) return log.logEndOffset;
+  #bound({ log, readableEndOffset }: Partition): number {
+    if (!this.#fromConsumer) return readableEndOffset;
     return this.#request.isolationLevel === readCommitted ? log.lastStableOffset : log.highWatermark;
   }
 

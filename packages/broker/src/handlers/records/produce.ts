@@ -164,10 +164,15 @@ class ProduceOperation {
     const transactionVersion = transactionVersionOf(version);
     partition.append({ records: data.records, owner: frame, origin: "client", transactionVersion }, (result) => {
       outcome.partitions[at] = { partition, result };
-      const isWaitedFor = this.#exchange.request.acks === -1 && result.error === errorCode.NONE;
+      const isWaitedFor = this.#needsCommit(partition) && result.error === errorCode.NONE;
       if (isWaitedFor && partition.log.highWatermark <= result.lastOffset) this.#awaitReplicas(partition, outcome, at);
       else this.#done();
     });
+  }
+
+  /** The disk of a diskless node is a cache, so `acks=1` waits for the store. With `acks=0` that is back pressure. */
+  #needsCommit(partition: Partition): boolean {
+    return this.#exchange.request.acks === -1 || partition.isDiskless;
   }
 
   /** Waits until the other replicas have the records. */
@@ -194,7 +199,8 @@ class ProduceOperation {
     if (partition === undefined) return missing;
     const leaderError = partition.checkLeader(-1) || partition.checkRestored();
     if (leaderError !== errorCode.NONE) return leaderError;
-    return acks === -1 && partition.underMinInSyncReplicas ? errorCode.NOT_ENOUGH_REPLICAS : errorCode.NONE;
+    const isRefused = this.#needsCommit(partition) && partition.underMinInSyncReplicas;
+    return isRefused ? errorCode.NOT_ENOUGH_REPLICAS : errorCode.NONE;
   }
 
   #missing(topic: string, partition: number): number {

@@ -76,6 +76,14 @@ export async function registerController(
   await parts.partitions.settled();
 }
 
+function refuseOtherBrokers({ cluster }: MetadataImage, nodeId: number): void {
+  const others = [...cluster.brokers.keys()].filter((id) => id !== nodeId);
+  if (others.length === 0) return;
+  throw new NodeStartError(
+    `A diskless node cannot be part of a cluster, and this one has the brokers ${others.join(", ")}, too. \`samsa remote-storage restore\` makes its directory an ordinary one again.`,
+  );
+}
+
 export async function registerBroker(
   { world, options }: NodeStartup,
   parts: ClusterJoinDependencies & {
@@ -88,7 +96,8 @@ export async function registerBroker(
   const { config } = options;
   const { nodeId } = config;
   const { controller, partitions, watch, lifecycle, replicaDirectories, replication, advertised } = parts;
-  await checkBrokerIdNotInUse(world, config, partitions.visible, advertised, options.interNodeSecurity.atBrokers);
+  if (world.journal !== undefined) refuseOtherBrokers(partitions.visible, nodeId);
+  else await checkBrokerIdNotInUse(world, config, partitions.visible, advertised, options.interNodeSecurity.atBrokers);
   await lifecycle.register();
   await partitions.store.registered(lifecycle.brokerEpoch);
   replicaDirectories.register({ controller, brokerEpoch: lifecycle.brokerEpoch });

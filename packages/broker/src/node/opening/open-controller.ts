@@ -44,8 +44,8 @@ export async function openController(
     random: world.random,
     logger: world.logger,
     raft,
-    config: controllerConfig(config, { clusterId, bootstrapRecords: bootstrap ?? defaultBootstrapRecords() }),
     refusesConnections: (nodeId) => refusesConnections(world, config, controller.image.cluster, nodeId),
+    config: controllerConfig(config, { clusterId, bootstrapRecords: bootstrap ?? defaultBootstrapRecords(), isDiskless: world.journal !== undefined }),
   });
   const published = new MetadataImageWaiter(world.clock);
   const toWatch: MetadataPublisher = {

@@ -1,0 +1,127 @@
+/**
+ * Decides when a checkpoint is due, and runs its steps.
+ *
+ * Invariants: one checkpoint or deletion runs at a time; nothing is deleted until a journal object names the checkpoint
+ * that replaces it.
+ */
+import { messageOf, readableSize, type World } from "@samsa/env";
+import { deleteReplacedObjects, packBytesMax, writeCheckpoint } from "./checkpoint.ts";
+import type { JournalPosition } from "./download.ts";
+import type { JournalStore } from "./journal-store.ts";
+import type { JournalWriter } from "./journal-writer.ts";
+import { deleteOldProbes } from "./store-probe.ts";
+import { type CheckpointHeader, packName } from "./stored-format.ts";
+
+const journalBytesMax = 256_000_000;
+const retryDelayMs = 10_000;
+
+export interface CheckpointScheduleOptions {
+  readonly store: JournalStore;
+  readonly writer: JournalWriter;
+  readonly directory: string;
+  readonly position: JournalPosition;
+  readonly fence: number;
+  readonly checkpointObjects: number;
+}
+
+export class CheckpointSchedule {
+  /** The journal objects after the checkpoint. */
+  objects: number;
+  journalBytes: number;
+  packBytes = 0;
+  readonly #world: World;
+  readonly #options: CheckpointScheduleOptions;
+  #checkpoint: CheckpointHeader | undefined;
+  /** What the running checkpoint will replace. */
+  #replaced = { number: 0, objects: 0, bytes: 0 };
+  #sequence = 0;
+  #isBusy = false;
+  #notBeforeMs = Number.NEGATIVE_INFINITY;
+
+  constructor(world: World, options: CheckpointScheduleOptions) {
+    const { position } = options;
+    this.#world = world;
+    this.#options = options;
+    this.objects = position.objects;
+    this.journalBytes = position.bytes;
+    this.#use(position.checkpoint);
+  }
+
+  #use(checkpoint: CheckpointHeader | undefined): void {
+    this.#checkpoint = checkpoint;
+    this.packBytes = Object.values(checkpoint?.packs ?? {}).reduce((sum, size) => sum + size, 0);
+  }
+
+  /** Deletes what the predecessor has left behind, in the background. */
+  begin(): void {
+    void this.#runAlone(() => this.#deleteReplaced());
+  }
+
+  /** Called after each stored journal object. */
+  stored(number: number, sizeInBytes: number): void {
+    this.objects++;
+    this.journalBytes += sizeInBytes;
+    if (number > this.#replaced.number) {
+      this.#startIfDue();
+      return;
+    }
+    this.#replaced.objects++;
+    this.#replaced.bytes += sizeInBytes;
+  }
+
+  #startIfDue(): void {
+    const { position, checkpointObjects, writer } = this.#options;
+    if (this.#isBusy || writer.hasEnded || this.#world.clock.monotonicMs() < this.#notBeforeMs) return;
+    const hasShrunk = this.packBytes > 2 * position.tree.sizeInBytes + packBytesMax;
+    if (this.objects < checkpointObjects && this.journalBytes < journalBytesMax && !hasShrunk) return;
+    void this.#runAlone(async () => {
+      await this.write();
+      await this.#deleteReplaced();
+    });
+  }
+
+  async #runAlone(work: () => Promise<void>): Promise<void> {
+    const { clock, logger } = this.#world;
+    this.#isBusy = true;
+    try {
+      await work();
+    } catch (error) {
+      if (!this.#options.writer.hasEnded) logger.error("A checkpoint of the journal failed", { error });
+      this.#notBeforeMs = clock.monotonicMs() + retryDelayMs;
+    }
+    this.#isBusy = false;
+  }
+
+  /** Resolves when a journal object names the new checkpoint. `progress` gets the bytes that are uploaded so far. */
+  async write(progress?: (bytes: number) => void): Promise<void> {
+    const { writer, directory, position, fence } = this.#options;
+    const number = writer.seal();
+    this.#replaced = { number, objects: this.objects, bytes: this.journalBytes };
+    let uploaded = 0;
+    const checkpoint = await writeCheckpoint({
+      ...{ files: this.#world.files, directory, tree: position.tree, number, previous: this.#checkpoint },
+      nextName: () => packName(fence, ++this.#sequence),
+      async put(key, content) {
+        await writer.put(key, content);
+        uploaded += content.length;
+        progress?.(uploaded);
+      },
+    });
+    await writer.nameCheckpoint(checkpoint.name);
+    this.#use(checkpoint);
+    this.objects -= this.#replaced.objects;
+    this.journalBytes -= this.#replaced.bytes;
+    this.#world.logger.debug("Checkpoint written", { number, uploaded: readableSize(uploaded) });
+  }
+
+  /** After a failure, the next checkpoint deletes the rest. */
+  async #deleteReplaced(): Promise<void> {
+    const { store, fence, position } = this.#options;
+    try {
+      await deleteReplacedObjects(store, this.#checkpoint, { fence, previousFence: position.last.fence });
+      await deleteOldProbes(this.#world, store);
+    } catch (error) {
+      this.#world.logger.warn(`Old objects in ${store.locationOf()} were not deleted`, { problem: messageOf(error) });
+    }
+  }
+}

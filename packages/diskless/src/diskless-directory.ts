@@ -1,0 +1,167 @@
+/** Opens a directory whose changes are journaled in an object store. */
+import {
+  type DirectoryJournal,
+  type JournalStatus,
+  type ObjectStore,
+  readableSize,
+  type World,
+} from "@samsa/env";
+import { CacheDirectory } from "./cache-directory.ts";
+import { CheckpointSchedule } from "./checkpoint-schedule.ts";
+import { fencedStore } from "./fenced-store.ts";
+import { JournalStore, type StoreAddress } from "./journal-store.ts";
+import { JournalWriter } from "./journal-writer.ts";
+import { journaledFiles } from "./journaled-files.ts";
+import { countedStore, type RequestCounts } from "./request-counts.ts";
+import { checkConditionalWrites } from "./store-probe.ts";
+import { DisklessError } from "./stored-format.ts";
+import { type Takeover, type TakeoverOptions, takeOver } from "./takeover.ts";
+
+const progressIntervalMs = 2000;
+
+export interface DisklessOptions extends StoreAddress, Pick<TakeoverOptions, "beforeFence"> {
+  /** An absolute path. */
+  readonly directory: string;
+  /** `samsa.diskless.interval.ms` */
+  readonly intervalMs: number;
+  /** `samsa.diskless.checkpoint.objects` */
+  readonly checkpointObjects: number;
+}
+
+export interface DisklessDirectory {
+  /** The world for the node: its file system records the directory's changes, and it has the journal. */
+  readonly world: World & { readonly journal: DirectoryJournal };
+  /** The store for tiered storage. */
+  readonly store: ObjectStore;
+  /** Another node has taken over. */
+  readonly isFenced: boolean;
+  /** From now on a store that stays unavailable ends the journal, so that the node can stop. */
+  beginStop(): void;
+  /** Stores the remaining changes if it can, and unlocks the directory. Never rejects. */
+  close(): Promise<void>;
+}
+
+/**
+ * Downloads or uploads the directory, and fences the previous writer. Waits while the store is unavailable. Rejects
+ * with `DisklessError`, `FileSystemError`, or the error of `beforeFence`.
+ */
+export async function openDisklessDirectory(world: World, options: DisklessOptions): Promise<DisklessDirectory> {
+  const counts: RequestCounts = { writes: 0, reads: 0 };
+  const objects = countedStore(options.store, counts);
+  const store = new JournalStore(world, { store: objects, prefix: options.prefix });
+  const directory = await CacheDirectory.lock(world.files, options.directory);
+  let opened: OpenDirectory | undefined;
+  try {
+    await checkConditionalWrites(world, store);
+    const takeover = await takeOver(world, { store, directory, beforeFence: options.beforeFence });
+    opened = new OpenDirectory(world, options, { ...takeover, store, objects, counts, directory });
+    await opened.begin();
+    return opened;
+  } catch (error) {
+    await (opened?.close() ?? directory.unlock());
+    throw error;
+  }
+}
+
+interface DirectoryParts extends Takeover {
+  readonly store: JournalStore;
+  readonly objects: ObjectStore;
+  readonly counts: RequestCounts;
+  readonly directory: CacheDirectory;
+}
+
+class OpenDirectory implements DisklessDirectory, DirectoryJournal {
+  readonly world: DisklessDirectory["world"];
+  readonly store: ObjectStore;
+  readonly ended: Promise<Error>;
+  readonly #parts: DirectoryParts;
+  readonly #writer: JournalWriter;
+  readonly #checkpoints: CheckpointSchedule;
+  #countedSinceMs = 0;
+
+  constructor(world: World, { directory, intervalMs, checkpointObjects }: DisklessOptions, parts: DirectoryParts) {
+    const { store, position, fence } = parts;
+    const stored = (number: number, sizeInBytes: number): void => this.#checkpoints.stored(number, sizeInBytes);
+    const writer = new JournalWriter(world, { store, position, fence, intervalMs, stored });
+    this.#parts = parts;
+    this.#writer = writer;
+    this.#checkpoints = new CheckpointSchedule(world, { store, writer, directory, position, fence, checkpointObjects });
+    const files = journaledFiles({ ...world, directory, tree: position.tree, recorder: writer });
+    this.world = { ...world, files, journal: this };
+    this.store = fencedStore(parts.objects, writer);
+    this.ended = writer.ended;
+  }
+
+  async begin(): Promise<void> {
+    const { store, position, fence, needsUpload, counts } = this.#parts;
+    const { clock, logger } = this.world;
+    if (needsUpload) await this.#upload();
+    const isNew = !needsUpload && position.last.number === 0;
+    const fields = { fence, files: position.tree.files.size, size: readableSize(position.tree.sizeInBytes) };
+    logger.info(`${isNew ? "Began a new" : "Took over the"} journal in ${store.locationOf()}`, fields);
+    Object.assign(counts, { writes: 0, reads: 0 });
+    this.#countedSinceMs = clock.monotonicMs();
+    this.#checkpoints.begin();
+  }
+
+  /** The directory becomes a cache only when the store has all of it. */
+  async #upload(): Promise<void> {
+    const { store, position, directory } = this.#parts;
+    const { clock, logger } = this.world;
+    const total = readableSize(position.tree.sizeInBytes);
+    logger.info(`Uploading ${total} from ${directory.path} to ${store.locationOf()}`);
+    let loggedMs = clock.monotonicMs();
+    await this.#checkpoints.write((bytes) => {
+      if (clock.monotonicMs() - loggedMs < progressIntervalMs) return;
+      loggedMs = clock.monotonicMs();
+      logger.info(`Uploaded ${readableSize(bytes)} of ${total}`);
+    });
+    await directory.mark(store.locationOf());
+  }
+
+  get isFenced(): boolean {
+    return this.#writer.isFenced;
+  }
+
+  get hasEnded(): boolean {
+    return this.#writer.hasEnded;
+  }
+
+  get problem(): string | undefined {
+    return this.#writer.problem;
+  }
+
+  whenStored(done: (error: Error | undefined) => void): void {
+    this.#writer.whenStored(done);
+  }
+
+  status(): JournalStatus {
+    const { store, position, counts } = this.#parts;
+    const { objects, journalBytes, packBytes } = this.#checkpoints;
+    return {
+      location: store.locationOf(),
+      problem: this.problem ?? null,
+      lastObject: this.#writer.storedNumber,
+      journalObjects: objects,
+      journalBytes,
+      packBytes,
+      backlogBytes: this.#writer.backlogBytes,
+      directoryBytes: position.tree.sizeInBytes,
+      writeRequests: counts.writes,
+      readRequests: counts.reads,
+      countedMs: Math.round(this.world.clock.monotonicMs() - this.#countedSinceMs),
+    };
+  }
+
+  beginStop(): void {
+    this.#writer.beginStop();
+  }
+
+  async close(): Promise<void> {
+    const writer = this.#writer;
+    writer.beginStop();
+    await writer.flush().catch(() => {});
+    writer.end(new DisklessError("The journal is closed."));
+    await this.#parts.directory.unlock();
+  }
+}

@@ -1,0 +1,152 @@
+/** The names and sizes of the directory's files after a sequence of changes, and which of their bytes are in packs. */
+import assert from "node:assert";
+import type { Extent, FileChange } from "./stored-format.ts";
+
+class TreeEntry {
+  parent: TreeDirectory | undefined;
+  name = "";
+
+  get path(): string {
+    return this.parent?.parent === undefined ? this.name : `${this.parent.path}/${this.name}`;
+  }
+}
+
+class TreeDirectory extends TreeEntry {
+  readonly children = new Map<string, TreeDirectory | TreeFile>();
+}
+
+export class TreeFile extends TreeEntry {
+  readonly id: number;
+  size = 0;
+  /** Valid only below `changedFrom`. */
+  extents: readonly Extent[] = [];
+  /** The lowest position that has changed since the last checkpoint began. */
+  changedFrom: number = Number.POSITIVE_INFINITY;
+
+  constructor(id: number) {
+    super();
+    this.id = id;
+  }
+}
+
+export class FileTree {
+  /** By id. A file that has no name any more is not here, even if it is still open. */
+  readonly files: Map<number, TreeFile> = new Map();
+  sizeInBytes = 0;
+  nextFileId = 1;
+  readonly #root = new TreeDirectory();
+
+  has(path: string): boolean {
+    return this.#find(path) !== undefined;
+  }
+
+  fileAt(path: string): TreeFile | undefined {
+    const entry = this.#find(path);
+    return entry instanceof TreeFile ? entry : undefined;
+  }
+
+  /** The paths of all directories, parents first. */
+  directories(): string[] {
+    return [...entriesOf(this.#root)].filter((entry) => entry instanceof TreeDirectory).map(({ path }) => path);
+  }
+
+  /** The file at `path`, or all files below it. */
+  filesAt(path: string): TreeFile[] {
+    const entry = this.#find(path);
+    return entry === undefined ? [] : [entry, ...entriesOf(entry)].filter((each) => each instanceof TreeFile);
+  }
+
+  apply(change: FileChange): void {
+    switch (change[0]) {
+      case "mkdir":
+        this.#makeDirectory(change[1].split("/"));
+        break;
+      case "create":
+        this.#create(change[1], change[2]);
+        break;
+      case "write":
+        this.#resize(change[1], change[2], (size) => Math.max(size, change[2] + change[3]));
+        break;
+      case "truncate":
+        this.#resize(change[1], change[2], () => change[2]);
+        break;
+      case "rename":
+        this.#rename(change[1], change[2]);
+        break;
+      case "remove":
+        this.#remove(change[1]);
+        break;
+      default:
+        assert.fail(`unknown change ${change[0]}`);
+    }
+  }
+
+  #find(path: string): TreeDirectory | TreeFile | undefined {
+    let entry: TreeDirectory | TreeFile | undefined = this.#root;
+    for (const name of path.split("/")) entry = entry instanceof TreeDirectory ? entry.children.get(name) : undefined;
+    return entry;
+  }
+
+  #makeDirectory(names: readonly string[]): TreeDirectory {
+    let directory = this.#root;
+    for (const name of names) {
+      const child = directory.children.get(name) ?? attach(new TreeDirectory(), directory, name);
+      assert(child instanceof TreeDirectory, `${child.path} must be a directory`);
+      directory = child;
+    }
+    return directory;
+  }
+
+  #create(path: string, id: number): void {
+    const file = new TreeFile(id);
+    this.#link(file, path);
+    this.files.set(id, file);
+    this.nextFileId = Math.max(this.nextFileId, id + 1);
+  }
+
+  #resize(id: number, changedFrom: number, sizeOf: (size: number) => number): void {
+    const file = this.files.get(id);
+    assert(file !== undefined, `file ${id} must exist`);
+    const size = sizeOf(file.size);
+    this.sizeInBytes += size - file.size;
+    file.size = size;
+    file.changedFrom = Math.min(file.changedFrom, changedFrom);
+  }
+
+  #rename(from: string, to: string): void {
+    const entry = this.#find(from);
+    assert(entry !== undefined, `${from} must exist`);
+    entry.parent?.children.delete(entry.name);
+    this.#link(entry, to);
+  }
+
+  #link(entry: TreeDirectory | TreeFile, path: string): void {
+    this.#remove(path);
+    const names = path.split("/");
+    attach(entry, this.#makeDirectory(names.slice(0, -1)), names.at(-1) ?? "");
+  }
+
+  #remove(path: string): void {
+    for (const { id, size } of this.filesAt(path)) {
+      this.files.delete(id);
+      this.sizeInBytes -= size;
+    }
+    const entry = this.#find(path);
+    entry?.parent?.children.delete(entry.name);
+  }
+}
+
+function attach<Entry extends TreeDirectory | TreeFile>(entry: Entry, parent: TreeDirectory, name: string): Entry {
+  entry.parent = parent;
+  entry.name = name;
+  parent.children.set(name, entry);
+  return entry;
+}
+
+function* entriesOf(entry: TreeDirectory | TreeFile): Generator<TreeDirectory | TreeFile> {
+  if (entry instanceof TreeFile) return;
+  for (const child of entry.children.values()) {
+    yield child;
+    yield* entriesOf(child);
+  }
+}
