@@ -9,7 +9,7 @@ import type { JournalPosition } from "./download.ts";
 import type { FileTree } from "./file-tree.ts";
 import { type JournalStore, storeBackoff } from "./journal-store.ts";
 import type { ChangeRecorder } from "./journaled-files.ts";
-import { DisklessError, encodeObject, type FileChange, fenceObject, journalKey } from "./stored-format.ts";
+import { DisklessError, decodeObject, encodeObject, type FileChange, fenceObject, journalKey } from "./stored-format.ts";
 
 /** An object of this size is sent without waiting for the interval. A single write may exceed it. */
 const objectBytesMax = 8 * 1024 * 1024;
@@ -203,8 +203,8 @@ export class JournalWriter implements ChangeRecorder {
     if (await store.putNew(key, content)) return true;
     const found = await store.get(key);
     if (found?.equals(content)) return true;
-    // A successor's fence is the only other object that can be there.
-    if (found?.equals(fenceObject)) return false;
+    // A truncated response must not pass for another writer's object.
+    if (found !== undefined && decodeObject(found, store.locationOf(key)) !== undefined) return false;
     throw new Error(`${key} exists, but could not be read`);
   }
 

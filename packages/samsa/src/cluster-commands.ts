@@ -15,6 +15,10 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
     description: "run a gateway that connects clients in web pages to the cluster",
     load: () => import("@samsa/servers/gateway-command"),
   },
+  "remote-storage": {
+    description: "show what is in remote storage, the upload lag, and the journal of a diskless node",
+    load: () => import("./commands/remote-storage.ts"),
+  },
   registry: {
     description: "run a Confluent-compatible schema registry",
     load: () => import("@samsa/servers/registry-command"),

@@ -100,6 +100,7 @@ function addStart(program: Command): void {
       "--remote-storage <location>",
       "a folder or s3://BUCKET/PREFIX for the old segments of topics that are kept for ever",
     )
+    .option("--diskless", "keep all data in the store of --remote-storage; the log directory is only a cache")
     .option(
       "--from-environment",
       "read settings from variables, as Apache Kafka's Docker image does: KAFKA_NUM_PARTITIONS=3 sets num.partitions",

@@ -1,36 +1,69 @@
-/** `samsa remote-storage`: how much of each tiered partition is in remote storage, and how far that is behind. */
+/** `samsa remote-storage`: how much of each tiered partition is in remote storage, and how far that is behind; and the journal of a diskless node. */
 import type { Admin, Kafka, KafkaError, TopicPartition } from "@samsa/client";
+import { readableSize } from "@samsa/env";
 import { Argument, type Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, withAdmin } from "../cluster-command/connection.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
+import { describeServers } from "../servers/cluster-servers.ts";
 import { print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { formatJournalReport, journalReportOf } from "./remote-storage-journal.ts";
 import { type RecoverOptions, recover } from "./remote-storage-recover.ts";
 
 const recoverWord = "recover";
+const restoreWord = "restore";
 const recoverHelp = `
 samsa remote-storage recover [topics...] brings topics back from remote storage when their cluster is lost.
-Without topics and --all it lists what can be recovered.`;
+Without topics and --all it lists what can be recovered.
+
+samsa remote-storage restore <store> <directory> makes an ordinary log directory from the journal of a diskless node.
+It needs no running node, and does not disturb one.`;
 const tieredKey = "remote.storage.enable";
 
-export function define(command: Command, terminal: Terminal): void {
+export interface RestoreResult {
+  readonly directory: string;
+  readonly files: number;
+  readonly sizeInBytes: number;
+  readonly lastObject: number;
+}
+
+type Restore = (store: string, directory: string) => Promise<RestoreResult>;
+
+interface RemoteStorageOptions extends RecoverOptions {
+  readonly journal?: true;
+}
+
+/** `restore` comes from the package that can open stores. */
+export function define(command: Command, terminal: Terminal, restore?: Restore): void {
   const words = new Argument("[topics...]", "the topics; by default all that use remote storage");
-  words.argChoices = [recoverWord];
+  words.argChoices = [recoverWord, restoreWord];
   command
     .addArgument(words)
+    .option("--journal", "show only the journal of a diskless node")
     .option("--all", "recover: all topics")
     .option("--without-schemas", "recover: do not restore the saved schemas")
     .addHelpText("after", recoverHelp);
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (names: readonly string[], options: RecoverOptions) => {
+  command.action(async (names: readonly string[], options: RemoteStorageOptions) => {
     if (names[0] === recoverWord) return recover(terminal, names.slice(1), options);
     if (options.all === true) throw new StartError("--all is only for samsa remote-storage recover.");
     if (options.withoutSchemas === true)
       throw new StartError("--without-schemas is only for samsa remote-storage recover.");
+    // Alone, the word is the name of a topic.
+    if (names[0] === restoreWord && names.length > 1 && restore !== undefined)
+      return runRestore(terminal, restore, names.slice(1), options);
     await withAdmin(options, async (admin, kafka) => {
+      const status = (await describeServers(kafka, "any")).ofBroker?.journal;
+      const journal = status && journalReportOf(status);
+      if (options.journal === true) {
+        if (journal === undefined)
+          throw new StartError("The node is not diskless, or this user may not describe the cluster.");
+        return print(terminal, options, journal, () => formatJournalReport(journal));
+      }
+      if (journal !== undefined && options.json !== true) terminal.write(`${formatJournalReport(journal)}\n`);
       const partitions = await tieredPartitions(terminal, admin, names);
       const rows = await stateOf(kafka, admin, partitions);
       printErrors(terminal, rows);
@@ -41,6 +74,19 @@ export function define(command: Command, terminal: Terminal): void {
       );
     });
   });
+}
+
+async function runRestore(
+  terminal: Terminal,
+  restore: Restore,
+  [store, directory, ...rest]: readonly string[],
+  options: RecoverOptions,
+): Promise<void> {
+  if (store === undefined || directory === undefined || rest.length > 0)
+    throw new StartError("Usage: samsa remote-storage restore <folder or s3://BUCKET/PREFIX> <directory>");
+  const result = await restore(store, directory);
+  const what = `${result.files} files (${readableSize(result.sizeInBytes)}), up to journal object ${result.lastObject}`;
+  print(terminal, options, result, () => `Restored ${what}, to ${result.directory}.\n`);
 }
 
 async function tieredPartitions(terminal: Terminal, admin: Admin, names: readonly string[]): Promise<TopicPartition[]> {

@@ -17,7 +17,11 @@ export const alterConfigs: ControlOperation<AlterConfigsRequest, AlterConfigsRes
   handle(state, request, context) {
     const { configurations } = state.image;
     const resources = request.resources.map((resource) => toIncrementalAlterConfigs(resource, configurations));
-    return incrementalAlterConfigs.handle(state, { ...request, resources }, context);
+    // A diskless node has set this key by itself, so clients do not know that they would have to repeat it.
+    const isKept = ({ name, configOperation }: { name: string; configOperation: number }): boolean =>
+      state.config.isDiskless === true && name === "remote.storage.enable" && configOperation === alterConfigOp.delete;
+    const changed = resources.map((each) => ({ ...each, configs: each.configs.filter((config) => !isKept(config)) }));
+    return incrementalAlterConfigs.handle(state, { ...request, resources: changed }, context);
   },
   refuse: ({ resources }, error) => ({
     throttleTimeMs: 0,

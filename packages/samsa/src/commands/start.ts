@@ -15,13 +15,15 @@ import { type LogFormat, type LogLevel, type LogLines, logToOutput } from "@sams
 import { machineNameFor } from "@samsa/servers/machine-name";
 import { openMonitoringPort } from "@samsa/servers/open-watch-port";
 import { sendReady, stopOnSignals } from "@samsa/servers/stop-on-signals";
+import type { DisklessNode } from "../diskless/run-diskless.ts";
 import { growDescriptorTable } from "../process/descriptor-table.ts";
 import { setFlagsForLongRun } from "../process/engine-flags.ts";
 import { keepHeapHeadroom } from "../process/heap-headroom.ts";
 import { nodeConfigOf } from "../settings/node-config.ts";
 import { openAccessWarnings } from "../settings/open-access.ts";
 import { remoteStorageSettings } from "../settings/remote-storage.ts";
-import { auditLevelOf } from "../settings/samsa-keys.ts";
+import { auditLevelOf, disklessKey, isDiskless } from "../settings/samsa-keys.ts";
+import { parseOverrides } from "../settings/server-properties.ts";
 import { explainFailures } from "../start/start-failure.ts";
 import { startSettings } from "../start/start-settings.ts";
 import { type PrepareOptions, prepareDirectories } from "../storage/prepare-directories.ts";
@@ -42,6 +44,8 @@ export interface StartOptions {
   readonly port?: number;
   /** The folder or the bucket for the old segments of tiered topics. */
   readonly remoteStorage?: string;
+  /** All data is in remote storage, and the log directory is a cache. */
+  readonly diskless?: true;
   readonly logFormat: LogFormat;
   readonly logLevel: LogLevel;
   /** Applies to the audit log only. */
@@ -54,7 +58,9 @@ export async function start(file: string | undefined, given: StartOptions): Prom
   const logger = logToOutput(given.logLevel, given.logFormat);
   try {
     const request = requestedServersOf(given);
-    const options = withRemoteStorage({ ...given, override: [...request.overrides, ...(given.override ?? [])] });
+    const diskless = given.diskless === true ? [`${disklessKey}=true`] : [];
+    const override = [...request.overrides, ...(given.override ?? []), ...diskless];
+    const options = withRemoteStorage({ ...given, override });
     const run = { logger, startedMs, requested: request.names };
     const { brokers, join } = options;
     const isConfigured = (file !== undefined && brokers === undefined) || options.fromEnvironment === true;
@@ -63,6 +69,8 @@ export async function start(file: string | undefined, given: StartOptions): Prom
     if (join === undefined && options.controller === true) throw new StartError("--controller requires --join.");
     if (join === undefined && options.commandConfig !== undefined)
       throw new StartError("--command-config requires --join.");
+    if ((brokers !== undefined || join !== undefined) && isDiskless(new Map(parseOverrides(override))))
+      throw new StartError(`--diskless cannot be combined with ${join === undefined ? "--brokers" : "--join"}: a diskless node runs alone.`);
     if (brokers !== undefined) {
       const { runBrokers } = await import("./start-brokers.ts");
       return await runBrokers(file, { ...options, brokers }, request, logger);
@@ -117,7 +125,22 @@ async function runNode(
     log: { logFormat: options.logFormat, logLevel: options.logLevel },
     howToSet: (setting) => `--override ${setting}`,
   });
-  const node = await explainFailures(world, config, () => startedNode(world, config, { prepare, servers }));
+  const serve = (diskless?: DisklessNode): Promise<number> =>
+    serveUntilStopped(diskless?.world ?? world, config, { prepare, servers, diskless, file, options, logger, startedMs });
+  if (!isDiskless(config.layers.fixed)) return serve();
+  const { runDiskless } = await import("../diskless/run-diskless.ts");
+  return runDiskless(world, config, { clusterId: prepare.clusterId, tablesLocation: servers.tablesLocation, serve });
+}
+
+interface Serving extends NodeStart, Pick<Run, "logger" | "startedMs"> {
+  readonly file: string | undefined;
+  readonly options: StartOptions;
+}
+
+/** Resolves with the exit code. */
+async function serveUntilStopped(world: World, config: BrokerConfig, serving: Serving): Promise<number> {
+  const { servers, file, options, logger, startedMs } = serving;
+  const node = await explainFailures(world, config, () => startedNode(world, config, serving));
   if (node === undefined) {
     logger.info("The node was stopped during its start");
     return 0;
@@ -181,13 +204,14 @@ function nameProcess(config: BrokerConfig): void {
 interface NodeStart {
   readonly prepare: PrepareOptions;
   readonly servers: NodeServers;
+  readonly diskless: DisklessNode | undefined;
 }
 
 /** Starts the node and its servers. Returns undefined if a signal stopped them during the start. */
 async function startedNode(
   world: World,
   config: BrokerConfig,
-  { prepare, servers }: NodeStart,
+  { prepare, servers, diskless }: NodeStart,
 ): Promise<Node | undefined> {
   // The broker's modules load while the directories are being read.
   const [{ createNode }, machineName] = await Promise.all([
@@ -195,8 +219,11 @@ async function startedNode(
     machineNameFor(config),
     prepareDirectories(world, config, prepare),
   ]);
+  const nodeConfig = nodeConfigOf(config, machineName, servers.tablesLocation);
+  const { remoteStorage } = nodeConfig;
   const node = await createNode(world, {
-    ...nodeConfigOf(config, machineName, servers.tablesLocation),
+    ...nodeConfig,
+    ...(diskless && remoteStorage && { remoteStorage: { ...remoteStorage, open: () => diskless.store } }),
     describeServers: () => servers.describe(),
   });
   // Opened before the node starts, because a start may take long and liveness probes must succeed meanwhile.
@@ -205,6 +232,7 @@ async function startedNode(
   let isStopping = false;
   stopOnSignals(async () => {
     isStopping = true;
+    diskless?.beginStop();
     await servers.stop();
     await node.stop();
   }, world.logger);

@@ -14,6 +14,9 @@ const scrubRateKey = "samsa.log.scrub.max.bytes.per.second";
 const sendfileBytesMinKey = "samsa.sendfile.min.bytes";
 export const replicationFactorMaxKey = "samsa.default.replication.factor.max";
 const diskReserveKey = "samsa.disk.reserve.bytes";
+export const disklessKey = "samsa.diskless.enable";
+const disklessIntervalKey = "samsa.diskless.interval.ms";
+const checkpointObjectsKey = "samsa.diskless.checkpoint.objects";
 const auditLevelKey = "samsa.audit.level";
 
 const numberKeys = [
@@ -50,6 +53,19 @@ const numberKeys = [
     description:
       "If `default.replication.factor` is not set, new topics get one replica per broker, up to this number, and internal topics at least as many. It is 3 if `samsa start` creates the configuration.",
   },
+  {
+    key: disklessIntervalKey,
+    defaultValue: 250,
+    lowest: 0,
+    description:
+      "The shortest time between two journal objects of a diskless node. A shorter one lowers the latency and raises the number of requests.",
+  },
+  {
+    key: checkpointObjectsKey,
+    defaultValue: 1000,
+    lowest: 2,
+    description: "A diskless node writes a checkpoint after this number of journal objects, or after 256 MB.",
+  },
 ];
 const keys = new Map(numberKeys.map((definition) => [definition.key, definition]));
 
@@ -63,6 +79,7 @@ export const nodeKeys: readonly SettingKey[] = [
       description:
         "Whether formatting enables [the balancer](../clusters.md#the-balancer) for a new cluster. Afterwards only the cluster-wide setting counts.",
     })),
+  { key: disklessKey, description: "`true` keeps all data in remote storage, like `--diskless`." },
   { key: auditLevelKey, description: "The minimum level of the audit log; by default that of the node's log." },
 ];
 
@@ -95,6 +112,25 @@ export function sendfileBytesMinOf(settings: ReadonlyMap<string, string>): numbe
 /** Throws `StartError` if the value is not an integer in range. */
 export function replicationFactorMaxOf(settings: ReadonlyMap<string, string>): number {
   return numberOf(settings, replicationFactorMaxKey, keys.get(replicationFactorMaxKey));
+}
+
+/** Throws `StartError` if the value is neither true nor false. */
+export function isDiskless(settings: ReadonlyMap<string, string>): boolean {
+  const text = settings.get(disklessKey)?.trim().toLowerCase() ?? "false";
+  if (text !== "true" && text !== "false")
+    throw new StartError(`Invalid value ${text} for configuration ${disklessKey}: expected true or false`);
+  return text === "true";
+}
+
+/** Throws `StartError` if a value is not an integer in range. */
+export function disklessSettingsOf(settings: ReadonlyMap<string, string>): {
+  readonly intervalMs: number;
+  readonly checkpointObjects: number;
+} {
+  return {
+    intervalMs: numberOf(settings, disklessIntervalKey, keys.get(disklessIntervalKey)),
+    checkpointObjects: numberOf(settings, checkpointObjectsKey, keys.get(checkpointObjectsKey)),
+  };
 }
 
 /** Returns undefined if the audit log has no level of its own. Throws `StartError` if the level is unknown. */

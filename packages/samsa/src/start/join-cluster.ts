@@ -8,6 +8,7 @@ import type { Admin } from "@samsa/client";
 import { commandPrefix, isUserFacingError, StartError, shellQuote } from "@samsa/commands/calling";
 import { type ClusterOptions, withKafka } from "@samsa/commands/connection";
 import { readProperties } from "@samsa/commands/properties";
+import { describeServers } from "@samsa/commands/servers";
 import type { Logger, World } from "@samsa/env";
 import { BrokerConfig } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
@@ -61,9 +62,11 @@ export async function joinCluster(world: World, request: JoinRequest): Promise<s
       `${directory} already belongs to a node. Choose another directory for the new one: --override log.dirs=DIRECTORY`,
     );
   }
-  const { clusterId, settings } = await withKafka(connectionOf(request), async (kafka) =>
-    settingsToJoin(world, kafka.admin(), { ...request, directories }),
-  );
+  const { clusterId, settings } = await withKafka(connectionOf(request), async (kafka) => {
+    if ((await describeServers(kafka, "any")).ofBroker?.journal !== undefined)
+      throw new StartError(`The node at ${request.bootstrap} is diskless, and accepts no other nodes.`);
+    return settingsToJoin(world, kafka.admin(), { ...request, directories });
+  });
   // The listeners are registered with the cluster, so these overrides must also apply to later starts.
   const isKept = (listener: string) =>
     !request.siblings?.ids.length || !listener.trim().startsWith(`${settings.get("controller.listener.names")}:`);

@@ -4,11 +4,13 @@
  */
 import { existsSync } from "node:fs";
 import { readProperties, withAllowedOAuthUrls } from "@samsa/commands/properties";
+import { tablesLocationKey } from "@samsa/servers";
 import { clusterIdOfEnvironment, type Environment, environmentSettings } from "../settings/environment-settings.ts";
 import { withJaasFile } from "../settings/jaas-file.ts";
 import { oneNodeSettings, oneNodeSettingsForPort } from "../settings/one-node-defaults.ts";
 import { resolveAndValidate } from "../settings/read-server-properties.ts";
 import { withCurrentKeys } from "../settings/renamed-keys.ts";
+import { isDiskless } from "../settings/samsa-keys.ts";
 import { secretFileSettings } from "../settings/secret-files.ts";
 import { checkedProperties, parseOverrides, type ServerProperties } from "../settings/server-properties.ts";
 import { parseFormatOptions } from "../storage/format-request.ts";
@@ -37,13 +39,18 @@ export async function startSettings(
   const ofFile = file === undefined ? undefined : new Map(withCurrentKeys(readProperties(file)));
   const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsForPort(request.port);
   const settings = environment === undefined ? (ofFile ?? ofOneNode) : settingsOfContainer(environment, ofFile);
-  const written = withAllowedOAuthUrls(new Map([...settings, ...parseOverrides(overrides)]), request.javaOptions);
+  const overridden = new Map(parseOverrides(overrides));
+  let written: ReadonlyMap<string, string> = withAllowedOAuthUrls(new Map([...settings, ...overridden]), request.javaOptions);
+  if (isDiskless(written)) {
+    const { withDisklessDefaults } = await import("../diskless/diskless-defaults.ts");
+    written = withDisklessDefaults(written, settings === ofOneNode && !overridden.has(tablesLocationKey));
+  }
   const formatArguments = environment?.STORAGE_FORMAT_ARGS;
   return {
     ...(await resolveAndValidate(written, (all) => checkedProperties(withJaasFile(all, request.javaOptions)))),
     // The volume of a new container is formatted automatically, because nobody can do it before the start.
     prepare: {
-      formatEmpty: file === undefined || environment !== undefined,
+      formatEmpty: file === undefined || environment !== undefined || isDiskless(written),
       configFile: file,
       clusterId: environment === undefined ? undefined : clusterIdOfEnvironment(environment),
       format: formatArguments === undefined ? undefined : parseFormatOptions(formatArguments),

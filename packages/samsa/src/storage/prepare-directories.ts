@@ -6,12 +6,13 @@
  */
 import { resolve } from "node:path";
 import { commandPrefix, StartError, shellQuote } from "@samsa/commands/calling";
-import type { World } from "@samsa/env";
+import { disklessCacheMarkName, type World } from "@samsa/env";
 import { bootstrapCheckpointName, makeLogDirectory, metadataLogDirectoryName, writeMetaProperties } from "@samsa/log";
 import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { metadataLogDirectory } from "../settings/node-config.ts";
 import { otherController, refuseOtherControllers } from "./first-quorum.ts";
+import { disklessKey, isDiskless } from "../settings/samsa-keys.ts";
 import { type FormatOptions, formatRequest } from "./format-request.ts";
 import { formatStorage } from "./format-storage.ts";
 import {
@@ -39,6 +40,7 @@ export interface PrepareOptions {
 /** Throws `StartError`, or `LogDirectoryError` for a corrupt meta.properties. */
 export async function prepareDirectories(world: World, config: BrokerConfig, options: PrepareOptions): Promise<void> {
   const directories = await findDirectories(world, config);
+  if (world.journal === undefined) await refuseDiskless(world, config, directories);
   const clusterId = clusterIdOf(directories, config.number("node.id"));
   if (clusterId === undefined && options.formatEmpty) {
     checkDirectoriesReadable(directories);
@@ -61,6 +63,17 @@ export async function prepareDirectories(world: World, config: BrokerConfig, opt
     if (directory.properties !== undefined || directory.failure !== undefined) continue;
     if (!options.formatEmpty) throw await notFormatted(directory.path);
     await join(world, directory, { clusterId, nodeId: config.number("node.id") });
+  }
+}
+
+/** A cache may be behind its store or ahead of it, and the next diskless start would discard what is written to it. */
+async function refuseDiskless(world: World, config: BrokerConfig, found: readonly FoundDirectory[]): Promise<void> {
+  if (isDiskless(config.layers.fixed)) throw new StartError(`${disklessKey}=true is only supported by samsa start.`);
+  for (const { path, exists, failure } of found) {
+    if (!exists || failure !== undefined || !(await world.files.status(`${path}/${disklessCacheMarkName}`))) continue;
+    throw new StartError(
+      `${path} is the cache of a diskless node. Start with --diskless, or make it an ordinary directory: ${commandPrefix()} remote-storage restore STORE ${shellQuote(path)}`,
+    );
   }
 }
 

@@ -1,0 +1,267 @@
+/** A diskless directory on a simulated host: its journal and checkpoints, and what it refuses. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { crc32 } from "node:zlib";
+import { contentOf, type File, FileSystemError, sleep } from "@samsa/env";
+import type { DisklessDirectory } from "./diskless-directory.ts";
+import { fenceObject } from "./stored-format.ts";
+import { appendText, contentOfDirectory, TestBucket, testPath, whenStored } from "./test-directory.ts";
+
+const seeds = Number(process.env.SAMSA_SEEDS ?? 3);
+
+function simulated(title: string, body: (cluster: TestBucket) => Promise<void>): void {
+  test(title, async () => {
+    const cluster = new TestBucket();
+    await cluster.settle(body(cluster));
+  });
+}
+
+/** Makes one change of any kind. Files stay open while they are renamed and removed. */
+async function changeAtRandom({ world }: DisklessDirectory, open: File[]): Promise<void> {
+  const { files, random } = world;
+  const folder = () => `${testPath}/d${random.integer(3)}`;
+  const path = () => `${folder()}/f${random.integer(4)}`;
+  const file = open[random.integer(Math.max(1, open.length))];
+  const bytes = random.bytes(1 + random.integer(3000));
+  const changes = [
+    () => files.makeDirectory(folder()),
+    () => files.makeDirectory(folder()),
+    async () => void open.push(await files.open(path(), "write")),
+    () => void open.push(files.openNow(path(), "create")),
+    ...Array.from({ length: 6 }, () => () => file?.writeNow([bytes], file.sizeNow())),
+    () => new Promise((resolve) => (file ? file.write([bytes, bytes], random.integer(9000), resolve) : resolve(0))),
+    () => file?.truncate(random.integer(9000)),
+    () => files.replace(path(), bytes),
+    () => files.rename(path(), path()),
+    () => files.renameToNew(path(), path()),
+    () => files.remove(path()),
+    () => (random.integer(4) === 0 ? files.removeTree(folder()) : undefined),
+    () => (random.integer(2) === 0 ? files.renameToNew(folder(), folder()) : undefined),
+  ];
+  try {
+    await changes[random.integer(changes.length)]?.();
+  } catch (error) {
+    if (!(error instanceof FileSystemError)) throw error;
+  }
+  if (open.length > 6) await open.shift()?.close();
+}
+
+test("at random moments, the restored directory equals the node's own, byte for byte", async () => {
+  for (let seed = 1; seed <= seeds; seed++) {
+    const cluster = new TestBucket(seed);
+    const run = async () => {
+      let expected = new Map<string, string>();
+      for (const host of ["a", "b", "c"]) {
+        const directory = await cluster.open(host);
+        const { files, random, clock } = directory.world;
+        assert.deepEqual(contentOfDirectory(files), expected, `seed ${seed}`);
+        const open: File[] = [];
+        for (let step = 0; step < 300; step++) {
+          await changeAtRandom(directory, open);
+          // Checkpoints read the files meanwhile.
+          if (random.integer(3) === 0) directory.world.journal.whenStored(() => {});
+          await sleep(clock, random.integer(4));
+          if (random.integer(40) > 0 && step < 299) continue;
+          await files.makeDirectory(`${testPath}/d0`);
+          await whenStored(directory);
+          expected = contentOfDirectory(files);
+          assert.deepEqual(await cluster.restore(), expected, `seed ${seed}, step ${step}`);
+        }
+        cluster.simulation.kill(host);
+      }
+    };
+    await cluster.settle(run());
+    assert(cluster.keys("packs/").length > 0);
+  }
+});
+
+simulated("a write that fails half way is journaled as far as it got", async (cluster) => {
+  const directory = await cluster.open("a");
+  cluster.simulation.files("a").capacityBytes = 64 * 1024;
+  assert.throws(() => appendText(directory, "log", "x".repeat(100_000)), { code: "ENOSPC" });
+  await whenStored(directory);
+  assert.deepEqual(await cluster.restore(), contentOfDirectory(directory.world.files));
+});
+
+simulated("an idle directory writes nothing, even if files are replaced by the same content", async (cluster) => {
+  const { world } = await cluster.open("a");
+  await world.files.replace(`${testPath}/checkpoint`, "1");
+  await sleep(world.clock, 11_000);
+  assert.equal((await cluster.restore()).get("checkpoint"), "1", "a change that nobody waits for is stored later");
+  const before = world.journal.status();
+  for (let round = 0; round < 12; round++) {
+    await world.files.replace(`${testPath}/checkpoint`, "1");
+    await sleep(world.clock, 5000);
+  }
+  assert.equal(world.journal.status().writeRequests, before.writeRequests);
+});
+
+simulated("objects are at least the interval apart, and the first one after a pause leaves at once", async (cluster) => {
+  const directory = await cluster.open("a", { intervalMs: 250, checkpointObjects: 1000 });
+  const startedMs = cluster.simulation.nowMs;
+  await appendText(directory, "log", "a");
+  assert(cluster.simulation.nowMs - startedMs < 10);
+  await Promise.all(["b", "c", "d"].map((text) => appendText(directory, "log", text)));
+  assert(cluster.simulation.nowMs - startedMs >= 250);
+  assert.equal(cluster.keys("journal/").length, 3, "the fence and two objects");
+});
+
+simulated("packs take at most twice the directory's size, although small files outlive large ones", async (cluster) => {
+  const directory = await cluster.open("a", { checkpointObjects: 2 });
+  const { files, clock, journal } = directory.world;
+  for (let round = 0; round < 30; round++) {
+    await appendText(directory, `small-${round}`, "s".repeat(100));
+    await appendText(directory, `large-${round}`, "l".repeat(20_000));
+    if (round > 1) await files.remove(`${testPath}/large-${round - 2}`);
+    await sleep(clock, 200);
+  }
+  const packBytes = cluster.keys("packs/").map((key) => cluster.bucket.objects.get(key)?.length ?? 0);
+  assert(packBytes.reduce((sum, each) => sum + each) <= 2 * journal.status().directoryBytes + 20_000, `${packBytes}`);
+  assert(cluster.keys("journal/").length < 6);
+  await whenStored(directory);
+  assert.deepEqual(await cluster.restore(), contentOfDirectory(files));
+});
+
+simulated("an idle node notices its successor, and changes no object of tiered storage any more", async (cluster) => {
+  const old = await cluster.open("a");
+  await appendText(old, "log", "a");
+  await old.store.put("shop/lease", contentOf(Buffer.from("a")));
+  cluster.bucket.faultOf = ({ key }) => (key.endsWith(".log") ? "late" : undefined);
+  const copy = old.store.put("shop/orders/0.log", contentOf(Buffer.from("segment")));
+  await cluster.open("b");
+  assert.match((await old.world.journal.ended).message, /Another node has taken over/);
+  assert(old.isFenced);
+  await assert.rejects(appendText(old, "log", "b"), /taken over/);
+  await assert.rejects(old.store.delete(["shop/lease"]), /taken over/);
+  await assert.rejects(copy, /taken over/);
+  assert.deepEqual([...cluster.bucket.objects.keys()].filter((key) => !key.includes("/diskless/")), ["shop/lease"]);
+});
+
+simulated("a restore and a start that fails its checks fence nobody", async (cluster) => {
+  const directory = await cluster.open("a");
+  await appendText(directory, "log", "a");
+  await cluster.restore();
+  await assert.rejects(cluster.open("b", { beforeFence: () => Promise.reject(new Error("port in use")) }), /port/);
+  cluster.simulation.files("c").capacityBytes = 0;
+  await assert.rejects(cluster.open("c"));
+  await appendText(directory, "log", "b");
+});
+
+simulated("while the store is away appends are refused and writers wait; then all continues", async (cluster) => {
+  const directory = await cluster.open("a");
+  const { journal, clock, files } = directory.world;
+  cluster.bucket.faultOf = () => "unavailable";
+  const stored = appendText(directory, "log", "a");
+  const file = files.openNow(`${testPath}/cleaned`, "write");
+  const megabyte = Buffer.alloc(1024 * 1024);
+  const written = (async () => {
+    for (let count = 0; count < 34; count++) await new Promise((resolve) => file.write([megabyte], 0, resolve));
+  })();
+  await sleep(clock, 5000);
+  assert.equal(journal.problem, undefined);
+  await sleep(clock, 60_000);
+  assert.match(journal.problem ?? "", /is unavailable/);
+  assert(journal.status().backlogBytes < 33 * megabyte.length);
+  cluster.bucket.faultOf = () => undefined;
+  await Promise.all([stored, written]);
+  assert.equal(journal.problem, undefined);
+});
+
+simulated("a store that is away does not block a stop", async (cluster) => {
+  const directory = await cluster.open("a");
+  cluster.bucket.faultOf = () => "unavailable";
+  await Promise.all([assert.rejects(appendText(directory, "log", "a"), /is unavailable/), directory.close()]);
+  assert(!directory.isFenced);
+});
+
+simulated("a start waits for an unavailable store, and stops at one that refuses it", async (cluster) => {
+  await appendText(await cluster.open("a"), "log", "a");
+  const untilMs = cluster.simulation.nowMs + 60_000;
+  let requests = 0;
+  cluster.bucket.faultOf = ({ kind }) =>
+    cluster.simulation.nowMs < untilMs || (kind === "get" && requests++ % 2 === 0) ? "unavailable" : undefined;
+  assert.equal(contentOfDirectory((await cluster.open("b")).world.files).get("log"), "a");
+  cluster.bucket.faultOf = ({ kind }) => (kind === "list" ? "refused" : undefined);
+  await assert.rejects(cluster.open("c"), /cannot be used: .*refused/);
+});
+
+simulated("a store that ignores the condition of a write is refused", async (cluster) => {
+  cluster.wrap = (store) => ({ ...store, putNew: (key, bytes) => store.put(key, contentOf(bytes)).then(() => true) });
+  await assert.rejects(cluster.open("a"), /has no atomic conditional writes: 8 of 8/);
+  assert.deepEqual(cluster.keys(""), []);
+});
+
+/** Leaves a checkpoint with a pack, and three objects after it. */
+async function fill(cluster: TestBucket): Promise<void> {
+  const directory = await cluster.open("a", { checkpointObjects: 6 });
+  for (let count = 0; count < 8; count++) {
+    await appendText(directory, "log", `${count}`);
+    await sleep(directory.world.clock, 100);
+  }
+  await directory.close();
+}
+
+simulated("a missing or damaged object stops the start, is named, and the old cache is kept", async (cluster) => {
+  await fill(cluster);
+  const { objects } = cluster.bucket;
+  const journal = cluster.keys("journal/").slice(1);
+  assert.equal(journal.length, 3);
+  for (const key of [...cluster.keys("packs/"), ...journal]) {
+    const bytes = objects.get(key)!;
+    const flipped = (at: number) => Buffer.from(bytes.map((byte, index) => (index === at ? byte ^ 1 : byte)));
+    const damaged = [flipped(7), flipped(bytes.length - 1), bytes.subarray(0, -1), Buffer.alloc(0)];
+    // Nothing shows that the newest object has existed.
+    const missing = key === journal.at(-1) ? [] : [undefined, fenceObject];
+    for (const content of [...damaged, ...missing]) {
+      if (content === undefined) objects.delete(key);
+      else objects.set(key, content);
+      await assert.rejects(cluster.open("a"), new RegExp(`${key} (is missing|is damaged|has the content)`));
+    }
+    objects.set(key, bytes);
+  }
+  assert.equal(cluster.keys("journal/").length, 4, "no fence was written");
+  const disk = cluster.simulation.files("a");
+  assert.equal(disk.content(`${testPath}/.samsa_previous_cache/log`)?.toString(), "01234567");
+  assert.equal(contentOfDirectory((await cluster.open("a")).world.files).get("log"), "01234567");
+  assert(!disk.list(testPath).includes(".samsa_previous_cache"));
+});
+
+simulated("a journal of a later format version is refused by name", async (cluster) => {
+  await fill(cluster);
+  const bytes = cluster.bucket.objects.get(cluster.keys("journal/").at(-1)!)!;
+  bytes.writeUInt16BE(2, 4);
+  bytes.writeUInt32BE(crc32(bytes.subarray(4)), 0);
+  await assert.rejects(cluster.open("b"), /has format version 2, and this release reads version 1/);
+});
+
+simulated("a store that has lost its journal does not become an empty cluster", async (cluster) => {
+  await fill(cluster);
+  for (const key of cluster.keys("journal/")) cluster.bucket.objects.delete(key);
+  await assert.rejects(cluster.open("b"), /has packs but no journal/);
+  cluster.bucket.objects.clear();
+  await assert.rejects(cluster.open("a"), /is a cache of a journal, but .* has none/);
+  await assert.rejects(cluster.restore(), /has no journal/);
+});
+
+simulated("a directory is uploaded to an empty store, and refused beside a journal", async (cluster) => {
+  for (const host of ["a", "b"]) {
+    const { files } = cluster.simulation.world(host);
+    await files.makeDirectory(`${testPath}/orders-0/empty`);
+    await files.replace(`${testPath}/orders-0/log`, `records of ${host}`);
+    await files.replace(`${testPath}/nothing`, "");
+  }
+  const own = (host: string) => contentOfDirectory(cluster.simulation.world(host).files);
+  const [ofA, ofB] = [own("a"), own("b")];
+  cluster.bucket.faultOf = ({ key }) => (key.endsWith("journal/0000000000000002") ? "unavailable" : undefined);
+  void cluster.open("a");
+  await sleep(cluster.simulation.world("test").clock, 1000);
+  cluster.simulation.kill("a");
+  cluster.simulation.restart("a");
+  cluster.bucket.faultOf = () => undefined;
+  await assert.rejects(cluster.open("c"), /an upload was interrupted/);
+  const directory = await cluster.open("a");
+  assert.deepEqual(await cluster.restore(), ofA);
+  await assert.rejects(cluster.open("b"), /is not a cache, and .* already has a journal. Nothing was deleted/);
+  assert.deepEqual(own("b"), ofB);
+  await appendText(directory, "orders-0/log", "!");
+});

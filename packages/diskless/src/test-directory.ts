@@ -1,0 +1,66 @@
+/** Diskless directories on simulated hosts that share a bucket, for the tests. */
+import type { FileSystem, ObjectStore } from "@samsa/env";
+import { createSimulation, SimulatedBucket, type Simulation } from "@samsa/env/simulated";
+import { type DisklessDirectory, type DisklessOptions, openDisklessDirectory } from "./diskless-directory.ts";
+import { restoreDirectory } from "./restore-directory.ts";
+
+export const testPath = "/data";
+
+export class TestBucket {
+  readonly simulation: Simulation;
+  readonly bucket: SimulatedBucket = new SimulatedBucket();
+  /** Changes how the hosts see the bucket. */
+  wrap: (store: ObjectStore) => ObjectStore = (store) => store;
+  #restores = 0;
+
+  constructor(seed = 1) {
+    this.simulation = createSimulation({ seed });
+  }
+
+  settle<T>(work: Promise<T>): Promise<T> {
+    return this.simulation.settle(work, { eventsMax: 1_000_000, forMs: 600_000 });
+  }
+
+  open(host: string, options: Partial<DisklessOptions> = {}): Promise<DisklessDirectory> {
+    const world = this.simulation.world(host);
+    return openDisklessDirectory(world, {
+      ...{ store: this.wrap(this.bucket.from(world.clock)), prefix: "shop/", directory: testPath },
+      ...{ intervalMs: 10, checkpointObjects: 4, beforeFence: async () => {}, ...options },
+    });
+  }
+
+  /** Resolves to the content of a restored directory. */
+  async restore(): Promise<Map<string, string>> {
+    const world = this.simulation.world(`restore-${++this.#restores}`);
+    await restoreDirectory(world, { store: this.bucket.from(world.clock), prefix: "shop/", directory: testPath });
+    return contentOfDirectory(world.files);
+  }
+
+  keys(folder: string): string[] {
+    return [...this.bucket.objects.keys()].filter((key) => key.startsWith(`shop/diskless/${folder}`)).sort();
+  }
+}
+
+/** The bytes of each file as Latin-1 by its path, without the hidden files. A directory is "/". */
+export function contentOfDirectory(files: FileSystem): Map<string, string> {
+  const content = new Map<string, string>();
+  const paths = files.listNow(testPath).filter((name) => !name.startsWith("."));
+  for (const path of paths) {
+    const isDirectory = files.statusNow(`${testPath}/${path}`)?.isDirectory === true;
+    if (isDirectory) paths.push(...files.listNow(`${testPath}/${path}`).map((name) => `${path}/${name}`));
+    content.set(path, isDirectory ? "/" : files.readWholeNow(`${testPath}/${path}`).toString("latin1"));
+  }
+  return content;
+}
+
+export function whenStored({ world }: DisklessDirectory): Promise<void> {
+  return new Promise((resolve, reject) => world.journal.whenStored((error) => (error ? reject(error) : resolve())));
+}
+
+/** Resolves when the text is stored. */
+export function appendText(directory: DisklessDirectory, name: string, text: string | Buffer): Promise<void> {
+  const file = directory.world.files.openNow(`${testPath}/${name}`, "write");
+  file.writeNow([Buffer.from(text)], file.sizeNow());
+  file.closeNow();
+  return whenStored(directory);
+}
