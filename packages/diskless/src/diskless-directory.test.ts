@@ -96,15 +96,18 @@ simulated("an idle directory writes nothing, even if files are replaced by the s
   assert.equal(world.journal.status().writeRequests, before.writeRequests);
 });
 
-simulated("objects are at least the interval apart, and the first one after a pause leaves at once", async (cluster) => {
-  const directory = await cluster.open("a", { intervalMs: 250, checkpointObjects: 1000 });
-  const startedMs = cluster.simulation.nowMs;
-  await appendText(directory, "log", "a");
-  assert(cluster.simulation.nowMs - startedMs < 10);
-  await Promise.all(["b", "c", "d"].map((text) => appendText(directory, "log", text)));
-  assert(cluster.simulation.nowMs - startedMs >= 250);
-  assert.equal(cluster.keys("journal/").length, 3, "the fence and two objects");
-});
+simulated(
+  "objects are at least the interval apart, and the first one after a pause leaves at once",
+  async (cluster) => {
+    const directory = await cluster.open("a", { intervalMs: 250, checkpointObjects: 1000 });
+    const startedMs = cluster.simulation.nowMs;
+    await appendText(directory, "log", "a");
+    assert(cluster.simulation.nowMs - startedMs < 10);
+    await Promise.all(["b", "c", "d"].map((text) => appendText(directory, "log", text)));
+    assert(cluster.simulation.nowMs - startedMs >= 250);
+    assert.equal(cluster.keys("journal/").length, 3, "the fence and two objects");
+  },
+);
 
 simulated("packs take at most twice the directory's size, although small files outlive large ones", async (cluster) => {
   const directory = await cluster.open("a", { checkpointObjects: 2 });
@@ -134,7 +137,10 @@ simulated("an idle node notices its successor, and changes no object of tiered s
   await assert.rejects(appendText(old, "log", "b"), /taken over/);
   await assert.rejects(old.store.delete(["shop/lease"]), /taken over/);
   await assert.rejects(copy, /taken over/);
-  assert.deepEqual([...cluster.bucket.objects.keys()].filter((key) => !key.includes("/diskless/")), ["shop/lease"]);
+  assert.deepEqual(
+    [...cluster.bucket.objects.keys()].filter((key) => !key.includes("/diskless/")),
+    ["shop/lease"],
+  );
 });
 
 simulated("a restore and a start that fails its checks fence nobody", async (cluster) => {

@@ -122,7 +122,8 @@ const flaws: Readonly<Record<string, Flaw>> = {
       const header = decodeObject(content, key)?.header;
       if (header?.kind !== "checkpoint") return isWritten;
       for (const [each, bytes] of bucket)
-        if (isJournal(each) && Number(each.slice(-16)) <= header.number && !bytes.equals(fenceObject)) bucket.delete(each);
+        if (isJournal(each) && Number(each.slice(-16)) <= header.number && !bytes.equals(fenceObject))
+          bucket.delete(each);
       return isWritten;
     },
   }),

@@ -9,7 +9,14 @@ import type { JournalPosition } from "./download.ts";
 import type { FileTree } from "./file-tree.ts";
 import { type JournalStore, storeBackoff } from "./journal-store.ts";
 import type { ChangeRecorder } from "./journaled-files.ts";
-import { DisklessError, decodeObject, encodeObject, type FileChange, fenceObject, journalKey } from "./stored-format.ts";
+import {
+  DisklessError,
+  decodeObject,
+  encodeObject,
+  type FileChange,
+  fenceObject,
+  journalKey,
+} from "./stored-format.ts";
 
 /** An object of this size is sent without waiting for the interval. A single write may exceed it. */
 const objectBytesMax = 8 * 1024 * 1024;

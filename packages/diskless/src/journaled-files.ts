@@ -166,7 +166,8 @@ class JournaledFile implements File {
 
   #recordWrite(bytes: Buffer, position: number): void {
     const { tree, recorder } = this.#options;
-    if (bytes.length > 0 && tree.files.has(this.#id)) recorder.record(["write", this.#id, position, bytes.length], bytes);
+    if (bytes.length > 0 && tree.files.has(this.#id))
+      recorder.record(["write", this.#id, position, bytes.length], bytes);
   }
 
   /** The callback waits for the backlog, which throttles compaction while the store is slow. */

@@ -30,7 +30,11 @@ export interface BrokerRegistrationResult extends BrokerRegistrationResponse {
 
 export const registerBroker: ControlOperation<BrokerRegistrationRequest, BrokerRegistrationResult> = {
   handle(state, request, context) {
-    const error = disklessError(state, request.brokerId) ?? identityError(state, request) ?? directoryError(state, request) ?? featureError(state, request);
+    const error =
+      disklessError(state, request.brokerId) ??
+      identityError(state, request) ??
+      directoryError(state, request) ??
+      featureError(state, request);
     if (error !== undefined) return { records: [], response: refuse(error) };
     const existing = state.image.cluster.broker(request.brokerId);
     const sameIncarnation = existing?.incarnationId === request.incarnationId ? existing : undefined;

@@ -14,7 +14,7 @@ import type {
   CreateTopicsResponseCreatableTopicResult,
 } from "@samsa/protocol/messages/create-topics-response";
 import { createdTopicConfigs } from "../configuration/describe-configs.ts";
-import { topicValue } from "../configuration/topic-config.ts";
+import { effectiveTopicValue } from "../configuration/topic-config.ts";
 import { newTopicConfigs } from "../configuration-changes/configuration-control.ts";
 import {
   type ApiError,
@@ -206,7 +206,7 @@ const tieredKey = "remote.storage.enable";
 function isTieredByDefault(state: ControlState, name: string, configs: ReadonlyMap<string, string>): boolean {
   if (state.config.isDiskless !== true || configs.has(tieredKey) || name.startsWith("__")) return false;
   const broker = nodeConfiguration(state.image.configurations, state.config);
-  const policy = topicValue("cleanup.policy", configs, broker);
+  const policy = effectiveTopicValue("cleanup.policy", configs, broker);
   return broker.boolean("remote.log.storage.system.enable") && !(Array.isArray(policy) && policy.includes("compact"));
 }
 

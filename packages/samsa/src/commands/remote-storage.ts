@@ -10,7 +10,10 @@ export function define(command: Command, terminal: Terminal): void {
 }
 
 async function restore(terminal: Terminal, location: string, path: string): Promise<RestoreResult> {
-  const [{ restoreDirectory }, { locateStore }] = await Promise.all([import("@samsa/diskless"), import("@samsa/stores")]);
+  const [{ restoreDirectory }, { locateStore }] = await Promise.all([
+    import("@samsa/diskless"),
+    import("@samsa/stores"),
+  ]);
   const write: Logger["info"] = (message, fields) =>
     terminal.writeMessage(fields?.problem === undefined ? message : `${message}: ${fields.problem}`);
   const world = createRealWorld({ logger: { ...silentLogger, info: write, warn: write } });

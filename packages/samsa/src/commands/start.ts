@@ -70,7 +70,9 @@ export async function start(file: string | undefined, given: StartOptions): Prom
     if (join === undefined && options.commandConfig !== undefined)
       throw new StartError("--command-config requires --join.");
     if ((brokers !== undefined || join !== undefined) && isDiskless(new Map(parseOverrides(override))))
-      throw new StartError(`--diskless cannot be combined with ${join === undefined ? "--brokers" : "--join"}: a diskless node runs alone.`);
+      throw new StartError(
+        `--diskless cannot be combined with ${join === undefined ? "--brokers" : "--join"}: a diskless node runs alone.`,
+      );
     if (brokers !== undefined) {
       const { runBrokers } = await import("./start-brokers.ts");
       return await runBrokers(file, { ...options, brokers }, request, logger);
@@ -126,10 +128,18 @@ async function runNode(
     howToSet: (setting) => `--override ${setting}`,
   });
   const serve = (diskless?: DisklessNode): Promise<number> =>
-    serveUntilStopped(diskless?.world ?? world, config, { prepare, servers, diskless, file, options, logger, startedMs });
+    serveUntilStopped(diskless?.world ?? world, config, {
+      prepare,
+      servers,
+      diskless,
+      file,
+      options,
+      logger,
+      startedMs,
+    });
   if (!isDiskless(config.layers.fixed)) return serve();
   const { runDiskless } = await import("../diskless/run-diskless.ts");
-  return runDiskless(world, config, { clusterId: prepare.clusterId, tablesLocation: servers.tablesLocation, serve });
+  return runDiskless(world, config, { clusterId: prepare.clusterId, servers, serve });
 }
 
 interface Serving extends NodeStart, Pick<Run, "logger" | "startedMs"> {

@@ -9,10 +9,16 @@ import { tablesLocationKey } from "@samsa/servers";
 import { clusterIdOf, findDirectories } from "../storage/log-directories.ts";
 
 /** Throws `StartError`. `tablesLocation`: where the node would write tables. */
-export function checkDisklessSettings(config: BrokerConfig, node: NodeConfig, tablesLocation: string | undefined): void {
+export function checkDisklessSettings(
+  config: BrokerConfig,
+  node: NodeConfig,
+  tablesLocation: string | undefined,
+): void {
   const { logDirectories, metadataLogDirectory: directory, roles, quorumVoters, quorumBootstrapServers } = node;
   if (logDirectories.length > 1 || logDirectories[0] !== directory)
-    throw new StartError("A diskless node has one log directory: several log.dirs and metadata.log.dir are not supported.");
+    throw new StartError(
+      "A diskless node has one log directory: several log.dirs and metadata.log.dir are not supported.",
+    );
   const hasOthers = quorumVoters.some(({ nodeId }) => nodeId !== node.nodeId) || quorumBootstrapServers.length > 1;
   if (!roles.includes("broker") || !roles.includes("controller") || hasOthers)
     throw new StartError(
@@ -27,11 +33,19 @@ export function checkDisklessSettings(config: BrokerConfig, node: NodeConfig, ta
     throw new StartError(`The tables are inside the log directory ${directory}, which each start discards.`);
 }
 
+export interface PlannedNode {
+  readonly node: NodeConfig;
+  /** The id that the cluster must have, if one is configured. */
+  readonly clusterId: string | undefined;
+  /** Where the node and its servers must be able to listen. */
+  readonly addresses: readonly { readonly host: string; readonly port: number }[];
+}
+
 /** The directory has the journal's state, or is about to be uploaded. Rejects with an error for the user. */
 export async function checkBeforeFence(
   world: World,
   config: BrokerConfig,
-  { node, clusterId }: { readonly node: NodeConfig; readonly clusterId: string | undefined },
+  { node, clusterId, addresses }: PlannedNode,
 ): Promise<void> {
   const directory = node.metadataLogDirectory;
   clusterIdOf(await findDirectories(world, config), node.nodeId, clusterId);
@@ -42,7 +56,7 @@ export async function checkBeforeFence(
     );
   // This validates the configuration, and opens nothing.
   if (names.includes("meta.properties")) await createNode(world, node);
-  for (const { host, port } of node.listeners) await checkPort(host, port);
+  for (const { host, port } of addresses) await checkPort(host, port);
 }
 
 /** Rejects with the system's error. */

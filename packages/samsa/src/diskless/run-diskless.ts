@@ -7,7 +7,7 @@ import { StartError } from "@samsa/commands/calling";
 import { type DisklessDirectory, openDisklessDirectory } from "@samsa/diskless";
 import type { World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { metricsSettingsOf } from "@samsa/servers";
+import { metricsSettingsOf, type NodeServers } from "@samsa/servers";
 import { machineNameFor } from "@samsa/servers/machine-name";
 import { openMonitoringPort } from "@samsa/servers/open-watch-port";
 import { stopOnSignals } from "@samsa/servers/stop-on-signals";
@@ -22,15 +22,16 @@ export type DisklessNode = Pick<DisklessDirectory, "world" | "store" | "beginSto
 export interface DisklessRun {
   /** The id that the cluster must have, if one is configured. */
   readonly clusterId: string | undefined;
-  readonly tablesLocation: string | undefined;
+  readonly servers: NodeServers;
   /** Runs the node, and resolves with the exit code. It calls `beginStop` when a signal stops the node. */
   readonly serve: (diskless: DisklessNode) => Promise<number>;
 }
 
 /** Resolves with the exit code. */
 export async function runDiskless(world: World, config: BrokerConfig, run: DisklessRun): Promise<number> {
+  const { servers } = run;
   const starting = "The node is downloading its directory, or waiting for the store.";
-  const directory = await whileNotReady(world, config, starting, () => openDirectory(world, config, run));
+  const directory = await whileNotReady(config, servers, starting, () => openDirectory(world, config, run));
   let isSignalled = false;
   const beginStop = (): void => {
     isSignalled = true;
@@ -41,22 +42,27 @@ export async function runDiskless(world: World, config: BrokerConfig, run: Diskl
   await directory.close();
   if (!directory.isFenced) return served;
   if (isSignalled) return 0;
+  await servers.stop();
   const { message } = await directory.world.journal.ended;
-  world.logger.error(`${message} This node has closed its listeners, and stays alive but not ready until it is stopped`);
-  await whileNotReady(world, config, message, () => untilSignal(world));
+  world.logger.error(
+    `${message} This node has closed its listeners, and stays alive but not ready until it is stopped`,
+  );
+  await whileNotReady(config, servers, message, () => untilSignal(world));
   return 0;
 }
 
 async function openDirectory(world: World, config: BrokerConfig, run: DisklessRun): Promise<DisklessDirectory> {
-  const node = nodeConfigOf(config, await machineNameFor(config), run.tablesLocation);
-  checkDisklessSettings(config, node, run.tablesLocation);
+  const { servers, clusterId } = run;
+  const node = nodeConfigOf(config, await machineNameFor(config), servers.tablesLocation);
+  checkDisklessSettings(config, node, servers.tablesLocation);
   const { remoteStorage, tablesFolder } = node;
   if (remoteStorage === undefined)
     throw new StartError("--diskless requires a store: --remote-storage s3://BUCKET/PREFIX, or a folder.");
   const store = remoteStorage.open(world);
   if (tablesFolder !== undefined && store.location.startsWith("s3://"))
     world.logger.warn(`The tables are in ${tablesFolder}, which is not in the journal: that folder needs a volume`);
-  const beforeFence = (): Promise<void> => checkBeforeFence(world, config, { node, clusterId: run.clusterId });
+  const addresses = [...node.listeners, ...servers.requiredAddresses.filter((each) => each !== servers.healthAddress)];
+  const beforeFence = (): Promise<void> => checkBeforeFence(world, config, { node, clusterId, addresses });
   const options = { store, prefix: remoteStorage.prefix, directory: node.metadataLogDirectory, beforeFence };
   const settings = disklessSettingsOf(config.layers.fixed);
   return explainFailures(world, config, () => openDisklessDirectory(world, { ...options, ...settings }));
@@ -64,24 +70,27 @@ async function openDirectory(world: World, config: BrokerConfig, run: DisklessRu
 
 /** Responds to liveness and readiness probes during `work`, while no node does. */
 async function whileNotReady<T>(
-  { logger }: World,
   config: BrokerConfig,
+  { healthAddress }: NodeServers,
   reason: string,
   work: () => Promise<T>,
 ): Promise<T> {
   const node = { metrics: () => undefined, clientMetrics: () => undefined, reasonsAgainstReadiness: () => [reason] };
-  const port = await openMonitoringPort(metricsSettingsOf(config.layers.fixed), { node, config }).catch(
-    (error: unknown) => void logger.warn("The metrics port (samsa.metrics.port) cannot be opened", { error }),
-  );
+  const metrics = metricsSettingsOf(config.layers.fixed);
+  const addresses = healthAddress === undefined ? [metrics] : [metrics, { ...metrics, ...healthAddress }];
+  // The node reports a port that is in use when it opens it.
+  const ports = await Promise.all(addresses.map((each) => openMonitoringPort(each, { node, config }).catch(() => {})));
   try {
     return await work();
   } finally {
-    port?.close();
+    for (const port of ports) port?.close();
   }
 }
 
 function untilSignal({ logger }: World): Promise<void> {
   // Signal handlers do not keep a process alive.
   const alive = setInterval(() => {}, 3_600_000);
-  return new Promise<void>((resolve) => stopOnSignals(async () => resolve(), logger)).finally(() => clearInterval(alive));
+  return new Promise<void>((resolve) => stopOnSignals(async () => resolve(), logger)).finally(() =>
+    clearInterval(alive),
+  );
 }

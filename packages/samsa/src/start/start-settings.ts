@@ -40,7 +40,10 @@ export async function startSettings(
   const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsForPort(request.port);
   const settings = environment === undefined ? (ofFile ?? ofOneNode) : settingsOfContainer(environment, ofFile);
   const overridden = new Map(parseOverrides(overrides));
-  let written: ReadonlyMap<string, string> = withAllowedOAuthUrls(new Map([...settings, ...overridden]), request.javaOptions);
+  let written: ReadonlyMap<string, string> = withAllowedOAuthUrls(
+    new Map([...settings, ...overridden]),
+    request.javaOptions,
+  );
   if (isDiskless(written)) {
     const { withDisklessDefaults } = await import("../diskless/diskless-defaults.ts");
     written = withDisklessDefaults(written, settings === ofOneNode && !overridden.has(tablesLocationKey));

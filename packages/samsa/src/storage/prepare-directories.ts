@@ -11,8 +11,8 @@ import { bootstrapCheckpointName, makeLogDirectory, metadataLogDirectoryName, wr
 import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { metadataLogDirectory } from "../settings/node-config.ts";
-import { otherController, refuseOtherControllers } from "./first-quorum.ts";
 import { disklessKey, isDiskless } from "../settings/samsa-keys.ts";
+import { otherController, refuseOtherControllers } from "./first-quorum.ts";
 import { type FormatOptions, formatRequest } from "./format-request.ts";
 import { formatStorage } from "./format-storage.ts";
 import {

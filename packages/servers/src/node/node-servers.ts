@@ -9,7 +9,7 @@ import type { ServerDescription } from "@samsa/client/connections";
 import { sleep } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { consoleServer } from "../console/definition.ts";
-import { addressKeys } from "../definition/define-server.ts";
+import { addressKeys, type ServerAddress } from "../definition/define-server.ts";
 import { serverTable } from "../server-table.ts";
 import { type TablesSettings, tablesServer } from "../tables-server/definition.ts";
 import type { MonitoringOptions } from "../watching/watch-requests.ts";
@@ -102,6 +102,16 @@ export class NodeServers {
   get tablesLocation(): string | undefined {
     const planned = this.#planned.find(({ definition }) => definition.name === tablesServer.name);
     return (planned?.settings as TablesSettings | undefined)?.place;
+  }
+
+  /** The configured address of the console, whose port has the health checks; undefined if it is disabled. */
+  get healthAddress(): ServerAddress | undefined {
+    return this.#planned.find(({ definition }) => definition.name === consoleServer.name)?.address;
+  }
+
+  /** The configured addresses of the servers without which the start fails. */
+  get requiredAddresses(): readonly ServerAddress[] {
+    return this.#planned.flatMap(({ isRequired, address }) => (isRequired && address.port > 0 ? [address] : []));
   }
 
   /** The URLs of the servers that listen, by name. */

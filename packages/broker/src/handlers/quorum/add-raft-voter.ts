@@ -18,7 +18,10 @@ export const addRaftVoter = defineHandler({
   refuse: (_exchange, refusal) => ({ errorCode: refusal.errorCode, errorMessage: refusal.errorMessage }),
   async handle(exchange, { quorum, world }) {
     if (world.journal !== undefined) {
-      exchange.respond({ errorCode: errorCode.INVALID_REQUEST, errorMessage: "A diskless node accepts no other voters." });
+      exchange.respond({
+        errorCode: errorCode.INVALID_REQUEST,
+        errorMessage: "A diskless node accepts no other voters.",
+      });
       return;
     }
     exchange.respond(await quorum.addRaftVoter(exchange.request, exchange.context));

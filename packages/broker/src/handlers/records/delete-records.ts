@@ -71,7 +71,8 @@ async function deleteBefore(
   try {
     await log.incrementLogStartOffset(requested);
     // Otherwise the start offset reaches a file only once a minute, and a diskless node has no replica that knows it.
-    if (journal !== undefined) for (const each of services.partitions.store.directories) await each.context.checkpointLogStartOffsets();
+    if (journal !== undefined)
+      for (const each of services.partitions.store.directories) await each.context.checkpointLogStartOffsets();
   } catch {
     // The log has failed and logged the reason.
     return failed(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);

@@ -45,7 +45,11 @@ export async function openController(
     logger: world.logger,
     raft,
     refusesConnections: (nodeId) => refusesConnections(world, config, controller.image.cluster, nodeId),
-    config: controllerConfig(config, { clusterId, bootstrapRecords: bootstrap ?? defaultBootstrapRecords(), isDiskless: world.journal !== undefined }),
+    config: controllerConfig(config, {
+      clusterId,
+      bootstrapRecords: bootstrap ?? defaultBootstrapRecords(),
+      isDiskless: world.journal !== undefined,
+    }),
   });
   const published = new MetadataImageWaiter(world.clock);
   const toWatch: MetadataPublisher = {
