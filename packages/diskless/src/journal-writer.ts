@@ -257,7 +257,7 @@ export class JournalWriter implements ChangeRecorder {
     store.warnUnavailable(problem);
     if (failingMs < stalledMs) return;
     this.#stall = `${store.locationOf()} is unavailable: ${problem}`;
-    if (this.#isStopping) this.end(new DisklessError(this.#stall));
+    if (this.#isStopping) this.#fail(this.#stall);
   }
 
   /** An idle node writes nothing, so it has to look for a successor's fence. */
@@ -279,13 +279,18 @@ export class JournalWriter implements ChangeRecorder {
   #fenced(): void {
     if (this.hasEnded) return;
     this.isFenced = true;
-    this.end(new DisklessError(`Another node has taken over ${this.#options.store.locationOf()}.`));
+    this.#fail(`Another node has taken over ${this.#options.store.locationOf()}.`);
   }
 
   /** From now on a stalled store ends the journal, so that it does not block a shutdown. */
   beginStop(): void {
     this.#isStopping = true;
-    if (this.#stall !== undefined) this.end(new DisklessError(this.#stall));
+    if (this.#stall !== undefined) this.#fail(this.#stall);
+  }
+
+  #fail(reason: string): void {
+    if (!this.hasEnded) this.#world.logger.error(`The journal has ended: ${reason}`);
+    this.end(new DisklessError(reason));
   }
 
   /** Idempotent. Changes that are not stored are dropped: nobody has been told of them. */

@@ -116,6 +116,8 @@ export class MemoryWorld {
       listNow: refused,
       listDirectories: refused,
       readWholeNow: refused,
+      renameNow: refused,
+      removeNow: refused,
       list: async (path) =>
         [...files.keys()]
           .filter((name) => name.startsWith(`${path}/`))

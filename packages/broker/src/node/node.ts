@@ -279,7 +279,9 @@ class RunningNode implements Node {
   /** A part has failed without which the node cannot continue. */
   #fail(error: unknown): void {
     this.#fault ??= asError(error);
-    this.#world.logger.error("The node shuts down because of an error", { error });
+    // The end of a journal fails several parts, and its owner logs the reason.
+    if (this.#world.journal?.hasEnded !== true)
+      this.#world.logger.error("The node shuts down because of an error", { error });
     void this.stop();
   }
 }

@@ -1,4 +1,5 @@
 /** `samsa remote-storage`, whose `restore` reads a store and writes a directory on this machine. */
+import { resolve } from "node:path";
 import { resolveFromCallerDirectory, StartError } from "@samsa/commands/calling";
 import { define as defineRemoteStorage, type RestoreResult } from "@samsa/commands/remote-storage";
 import type { Terminal } from "@samsa/commands/terminal";
@@ -17,7 +18,7 @@ async function restore(terminal: Terminal, location: string, path: string): Prom
   const write: Logger["info"] = (message, fields) =>
     terminal.writeMessage(fields?.problem === undefined ? message : `${message}: ${fields.problem}`);
   const world = createRealWorld({ logger: { ...silentLogger, info: write, warn: write } });
-  const directory = resolveFromCallerDirectory(path);
+  const directory = resolve(resolveFromCallerDirectory(path));
   try {
     const text = location.includes("://") ? location : resolveFromCallerDirectory(location);
     const { open, prefix } = locateStore(text, { environment: process.env });

@@ -177,7 +177,7 @@ async function serveUntilStopped(world: World, config: BrokerConfig, serving: Se
   const failure = await node.stopped;
   void servers.stop();
   if (failure === undefined) return 0;
-  logger.error("The node has shut itself down", { error: failure });
+  if (world.journal?.hasEnded !== true) logger.error("The node has shut itself down", { error: failure });
   return 1;
 }
 
@@ -271,7 +271,7 @@ function logDefaults(logger: Logger, config: BrokerConfig): void {
   logger.info(
     `No configuration file: starting a single node as broker and controller, with data in ${directories.join(", ")}; --override key=value changes settings`,
   );
-  if (!config.isSet("default.replication.factor"))
+  if (!config.isSet("default.replication.factor") && !isDiskless(config.layers.fixed))
     logger.info("New topics, including internal ones, have one replica until other nodes join");
 }
 

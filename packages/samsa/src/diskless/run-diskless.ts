@@ -44,8 +44,8 @@ export async function runDiskless(world: World, config: BrokerConfig, run: Diskl
   if (isSignalled) return 0;
   await servers.stop();
   const { message } = await directory.world.journal.ended;
-  world.logger.error(
-    `${message} This node has closed its listeners, and stays alive but not ready until it is stopped`,
+  world.logger.warn(
+    "This node is fenced. It has closed its listeners, and stays alive but not ready until it is stopped",
   );
   await whileNotReady(config, servers, message, () => untilSignal(world));
   return 0;

@@ -45,7 +45,7 @@ export async function startSettings(
     request.javaOptions,
   );
   if (isDiskless(written)) {
-    const { withDisklessDefaults } = await import("../diskless/diskless-defaults.ts");
+    const { withDisklessDefaults } = await import("../settings/diskless-defaults.ts");
     written = withDisklessDefaults(written, settings === ofOneNode && !overridden.has(tablesLocationKey));
   }
   const formatArguments = environment?.STORAGE_FORMAT_ARGS;
