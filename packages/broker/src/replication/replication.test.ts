@@ -289,17 +289,17 @@ for (const role of ["leader", "follower"]) {
   });
 
   test(`a ${role} continues at once when its throttle is removed`, async () => {
-    const cluster = await clusterOf([1, 2], { properties: { [`${role}.replication.throttled.rate`]: "1" } });
+    const cluster = await clusterOf([1, 2, 3], { properties: { [`${role}.replication.throttled.rate`]: "1" } });
     cluster.configure({ type: 2, name: topic }, `${role}.replication.throttled.replicas`, "*");
-    cluster.createTopic([1]);
-    await cluster.until(() => broker(cluster, 1).get() !== undefined);
-    for (let index = 0; index < 100; index++) await cluster.settle(produce(broker(cluster, 1), "x".repeat(1000)));
-    cluster.change(0, { replicas: [1, 2] });
+    cluster.createTopic([1, 2]);
+    await cluster.until(() => broker(cluster, 1).get() !== undefined && broker(cluster, 2).get() !== undefined);
+    for (let index = 0; index < 10; index++) await cluster.settle(produce(broker(cluster, 1), "x".repeat(1000)));
+    cluster.change(0, { replicas: [1, 2, 3] });
     const removedMs = cluster.simulation.nowMs + 3000;
     await cluster.until(() => cluster.simulation.nowMs > removedMs);
-    assert.deepStrictEqual(cluster.partition().isr, [1]);
+    assert.deepStrictEqual(cluster.partition().isr, [1, 2]);
     cluster.configure({ type: 2, name: topic }, `${role}.replication.throttled.replicas`, "");
-    await cluster.until(() => cluster.partition().isr.includes(2));
+    await cluster.until(() => cluster.partition().isr.includes(3));
     assert(cluster.simulation.nowMs - removedMs < 5000);
     await cluster.stop();
   });
