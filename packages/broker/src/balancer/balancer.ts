@@ -21,7 +21,7 @@ import {
   parseBalancerBatch,
   planBalance,
 } from "@samsa/metadata/balancing";
-import { isTiered } from "@samsa/metadata/configuration";
+import { isTiered, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import { type MetadataImage, noLeader } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import type { NodeConfig } from "../configuration/node-config.ts";
@@ -149,7 +149,8 @@ export class Balancer {
   async #isInCharge(): Promise<boolean> {
     const online = this.#image().cluster.aliveBrokers();
     if (!online.some(({ id, inControlledShutdown }) => id === this.#nodeId && !inControlledShutdown)) return false;
-    for (const { id } of online) if (id < this.#nodeId && (await hasBalancer(this.#brokers, id))) return false;
+    for (const broker of online)
+      if (broker.id < this.#nodeId && (await hasBalancer(this.#brokers, broker))) return false;
     return true;
   }
 
@@ -158,7 +159,7 @@ export class Balancer {
     const { excludedTopics } = this.#settings;
     return [...topics.byName.values()].flatMap(({ name: topic, partitions }) => {
       const overrides = configurations.properties(configResourceType.topic, topic);
-      const isExcluded = excludedTopics.includes(topic) || (overrides.get("samsa.restore.unfinished") ?? "") !== "";
+      const isExcluded = excludedTopics.includes(topic) || (overrides.get(unfinishedRestoreKey) ?? "") !== "";
       return Array.from(partitions, ([partition, { replicas, isr, leader, addingReplicas, removingReplicas }]) => {
         const isMoving =
           reassignments.has(`${topic}-${partition}`) || addingReplicas.length + removingReplicas.length > 0;

@@ -19,14 +19,19 @@ import type { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
 const configsApi = { request: describeConfigsRequest, response: describeConfigsResponse };
 const logDirsApi = { request: describeLogDirsRequest, response: describeLogDirsResponse };
 const remoteStorageKey = "remote.log.storage.system.enable";
+/** What brokers have reported about themselves. It changes only with a restart, which replaces the registration. */
+const withBalancer = new WeakSet<BrokerRegistration>();
+const withRemoteStorage = new WeakMap<BrokerRegistration, boolean>();
 
 /**
  * Apache Kafka and older releases of Samsa hide the values of the balancer's settings. Rejects with `KafkaError` if
  * there is no valid response.
  */
-export async function hasBalancer(brokers: InterBrokerClient, id: number): Promise<boolean> {
-  const configs = await describeConfigs(brokers, id, [balancerEnableKey, balancerBatchKey]);
-  return configs.some(({ name, value }) => isBalancerKey(name) && value !== null);
+export async function hasBalancer(brokers: InterBrokerClient, broker: BrokerRegistration): Promise<boolean> {
+  if (withBalancer.has(broker)) return true;
+  const configs = await describeConfigs(brokers, broker.id, [balancerEnableKey, balancerBatchKey]);
+  if (configs.some(({ name, value }) => isBalancerKey(name) && value !== null)) withBalancer.add(broker);
+  return withBalancer.has(broker);
 }
 
 export async function reportOf(brokers: InterBrokerClient, broker: BrokerRegistration): Promise<BrokerReport> {
@@ -34,8 +39,9 @@ export async function reportOf(brokers: InterBrokerClient, broker: BrokerRegistr
   const offline = { id, rack, machine: machineOf(broker.endPoints), hasRemoteStorage: false, directories: undefined };
   if (broker.fenced || broker.inControlledShutdown) return offline;
   try {
-    const configs = await describeConfigs(brokers, id, [remoteStorageKey]);
-    const hasRemoteStorage = configs.some(({ value }) => value === "true");
+    const hasRemoteStorage =
+      withRemoteStorage.get(broker) ?? (await describeConfigs(brokers, id, [remoteStorageKey]))[0]?.value === "true";
+    withRemoteStorage.set(broker, hasRemoteStorage);
     return { ...offline, hasRemoteStorage, directories: await describeLogDirs(brokers, id) };
   } catch (error) {
     // Missing permissions must be reported, because no later round would succeed.

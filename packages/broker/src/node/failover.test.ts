@@ -3,7 +3,8 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { sleep, type World } from "@samsa/env";
-import { clientPort, hostOf } from "../simulated/index.ts";
+import { clientPort, controllerPort, formatSimulatedNode, hostOf, simulatedNodeConfig } from "../simulated/index.ts";
+import { createNode } from "./node.ts";
 import { combinedRoles, type Roles, TestCluster } from "./test-cluster.ts";
 
 const combined: Roles = { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles };
@@ -119,3 +120,13 @@ test("a living broker whose advertised port refuses the controller is not fenced
     start,
   );
 });
+
+test("a controller with a new disk that was formatted as standalone does not found a second quorum", () =>
+  withCluster(combined, async (cluster) => {
+    cluster.kill(3);
+    const world = cluster.simulation.world("replaced");
+    const bootstrapServers = [{ host: hostOf(1), port: controllerPort }];
+    const config = simulatedNodeConfig({ nodeId: 3, host: "replaced", bootstrapServers });
+    await formatSimulatedNode(world, config, { clusterId: cluster.clusterId, isStandalone: true });
+    await assert.rejects((await createNode(world, config)).start(), /already has a controller quorum/);
+  }));

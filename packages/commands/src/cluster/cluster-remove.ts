@@ -60,6 +60,9 @@ export async function removeNode(removal: Removal): Promise<void> {
     // Settings outlast the registration, and would cordon a later node with this id.
     if (broker.isOnline) await resultOrKafkaError(setCordoned(admin, id, false));
     await admin.cluster.unregister(id);
+    // A topic may have been created since the last plan.
+    if (options.force !== true && (await planDrain(removal)).length > 0)
+      throw new StartError(`Node ${id} has got new replicas during its removal. Run the same command again.`);
   }
   const hint = broker?.isOnline ? " Stop it: at its next start it would join again as an empty broker." : "";
   print(terminal, options, { id }, () => `Node ${id} is removed.${hint}\n`);

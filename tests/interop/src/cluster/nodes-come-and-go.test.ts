@@ -27,7 +27,7 @@ let kafka: Kafka;
 const daemons: Daemon[] = [];
 
 before(async () => {
-  setup = await setUpNode({ quorum: "standalone" });
+  setup = await setUpNode({ quorum: "standalone", formatBy: "samsa", properties: { "samsa.balancer.enable": "true" } });
   first = await startBroker(brokerUnderTest, setup);
   kafka = new Kafka({ brokers: setup.bootstrap });
 });
@@ -101,7 +101,7 @@ test("start --join --brokers adds several brokers, of which one becomes a voter"
 
 test("the balancer fills a new broker, replaces its replicas when it is lost, and removes its throttles", async () => {
   const fourth = await joinNodes("small", [], /Samsa is ready/);
-  await configureBalancer({ enable: "true", "interval.ms": "500", "heal.after.ms": "2000" });
+  await configureBalancer({ "interval.ms": "500", "heal.after.ms": "2000" });
   await until("the replicas are balanced", async () => (await replicaCounts()) === "3,3,3,3");
   fourth.process.kill("SIGKILL");
   await until("the replicas are replaced", async () => (await replicaCounts()) === "4,4,4,0");

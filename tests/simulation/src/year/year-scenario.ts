@@ -1,7 +1,7 @@
 /**
  * The events of a year in a cluster that nobody operates: brokers join, die, return with an empty disk and fill up, also
  * the one with the balancer, and also during its moves. Each week has one event. The quiet time in between is left out,
- * and the balancer's times are shorter: an interval of a second, and healing after fifteen.
+ * and the balancer's times are shorter: an interval of half a second, and healing after five seconds.
  *
  * Invariants: the cluster heals after each event; nothing acknowledged is lost; under steady load the moves end, and
  * leave no throttle.
@@ -24,14 +24,14 @@ const diskBytes = 16 * 2 ** 20;
 const voters = [1, 2, 3];
 const healMsMax = 180_000;
 /** Longer than the balancer waits after a broker has come or gone. */
-const quietMs = 8000;
+const quietMs = 3500;
 const balancerSettings = {
   "samsa.balancer.enable": "true",
-  "samsa.balancer.interval.ms": "1000",
-  "samsa.balancer.heal.after.ms": "15000",
-  "samsa.balancer.throttle.bytes.per.second": "100000",
+  "samsa.balancer.interval.ms": "500",
+  "samsa.balancer.heal.after.ms": "5000",
+  "samsa.balancer.throttle.bytes.per.second": "200000",
 };
-const events = ["join", "return empty", "fill up", "die", "interrupt", "heal and return"] as const;
+const events = ["return empty", "interrupt", "die", "fill up", "heal and return", "join"] as const;
 
 export interface YearOptions {
   readonly weeks?: number;
@@ -64,7 +64,13 @@ class YearScenario {
     this.#cluster = new SimulatedCluster(this.#simulation, {
       nodes: { 1: combined, 2: combined, 3: combined, 4: ["broker"] },
       isQuorumDynamic: true,
-      settings: { "min.insync.replicas": "2", "replica.fetch.max.bytes": "30000", "replica.lag.time.max.ms": "5000" },
+      settings: {
+        "min.insync.replicas": "2",
+        "replica.fetch.max.bytes": "30000",
+        "replica.lag.time.max.ms": "5000",
+        "broker.session.timeout.ms": "4000",
+        "broker.heartbeat.interval.ms": "1000",
+      },
     });
     this.#kafka = connect(this.#simulation.world("client"), this.#cluster.bootstrapServers);
   }
@@ -86,11 +92,11 @@ class YearScenario {
     for (let week = 0; week < weeks; week++) {
       const event = events[week] ?? this.#oneOf(events);
       this.#event = `week ${week + 1}, ${event}`;
-      await this.#strike(event, kafka);
+      await this.#strike(event, kafka, week === 0);
       await this.#until("all replicas are in sync", () => this.#isWhole);
       await this.#untilQuiet(quietMs);
     }
-    await this.#untilQuiet(4 * quietMs);
+    await this.#untilQuiet((1 + weeks / 4) * quietMs);
     isOver = true;
     await writing;
     await this.#check(kafka);
@@ -114,12 +120,12 @@ class YearScenario {
         await producer.send(archive.name, { partition, value: `${partition}@${at}`.padEnd(20_000) });
   }
 
-  #strike(event: (typeof events)[number], kafka: Kafka): Promise<void> {
+  #strike(event: (typeof events)[number], kafka: Kafka, isFirst: boolean): Promise<void> {
     // The balancer runs on broker 1.
-    const id = this.#director.random.integer(3) === 0 ? 1 : this.#oneOf(this.#brokers);
+    const id = isFirst || this.#director.random.integer(3) === 0 ? 1 : this.#oneOf(this.#brokers);
     const canGrow = this.#brokers.length < 6;
     if (event === "fill up") return this.#fillUp(id);
-    if (event === "return empty") return this.#crashAndReturn(id, "empty", () => this.#pause(12_000));
+    if (event === "return empty") return this.#crashAndReturn(id, "empty", () => this.#pause(6000));
     if (event === "heal and return")
       return this.#crashAndReturn(id, this.#oneOf(["own", "empty"] as const), () => this.#untilHealed(id));
     if (!canGrow || (event === "die" && this.#brokers.length > 4)) return this.#die(kafka);
@@ -132,7 +138,7 @@ class YearScenario {
     await this.#cluster.join(id);
     this.#brokers.push(id);
     await this.#until(`broker ${id} gets replicas`, () => this.#replicasOn(id) > 0);
-    if (isInterrupted) await this.#crashAndReturn(this.#oneOf([1, id]), "own", () => this.#pause(14_000));
+    if (isInterrupted) await this.#crashAndReturn(this.#oneOf([1, id]), "own", () => this.#pause(7000));
   }
 
   async #die(kafka: Kafka): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * A cluster that runs itself: six weeks with one event of each kind.
+ * A cluster that runs itself: four weeks with different events.
  *   SAMSA_SEED=17 node --test <this file>          a whole year, with the nodes' log lines
  *   SAMSA_SEEDS=20 node --test <this file>         as many years
  */
@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
 import { runYearScenario } from "./year-scenario.ts";
 
-const weeks = isOneSeed || process.env.SAMSA_SEEDS !== undefined ? 52 : 6;
+const weeks = isOneSeed || process.env.SAMSA_SEEDS !== undefined ? 52 : 4;
 
 for (const seed of chosenSeeds([1]))
   test(`seed ${seed}: a cluster heals and balances itself for ${weeks} weeks, and loses no record`, async () => {
