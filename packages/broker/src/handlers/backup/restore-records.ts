@@ -6,7 +6,7 @@
  * lost acknowledged batches refuses the next ones.
  */
 import type { SharedBuffer } from "@samsa/env";
-import { errorCode } from "@samsa/protocol";
+import { errorCode, ProtocolError } from "@samsa/protocol";
 import { type RestoreRecordsRequest, restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
 import { recordBatch, storedBatches } from "@samsa/protocol/records";
@@ -51,13 +51,26 @@ async function append(partition: Partition, request: RestoreRecordsRequest, owne
   if (!log.config.isBeingRestored) return errorCode.POLICY_VIOLATION;
   if (log.logEndOffset < request.previousEndOffset) return errorCode.OFFSET_OUT_OF_RANGE;
   if (partition.underMinInSyncReplicas) return errorCode.NOT_ENOUGH_REPLICAS;
-  let skippedBytes = 0;
-  for (const { bytes, lastOffset, isLegacy } of storedBatches(request.batches)) {
-    if (lastOffset < log.logEndOffset) skippedBytes += bytes.length;
-    else if (!isLegacy) recordBatch.setPartitionLeaderEpoch(bytes, 0, partition.leaderEpoch);
-  }
-  const records = request.batches.subarray(skippedBytes);
+  const records = missingBatches(request.batches, partition);
+  if (records === undefined) return errorCode.CORRUPT_MESSAGE;
   return new Promise((resolve) => partition.appendRestored({ records, owner }, (result) => resolve(result.error)));
+}
+
+/** Returns the batches above the end of the log, with the leader's epoch; undefined if an offset is invalid. */
+function missingBatches(batches: Buffer, { log, leaderEpoch }: Partition): Buffer | undefined {
+  let skippedBytes = 0;
+  let isMissing = false;
+  try {
+    for (const { bytes, lastOffset, isLegacy } of storedBatches(batches)) {
+      isMissing ||= lastOffset >= log.logEndOffset;
+      if (!isMissing) skippedBytes += bytes.length;
+      else if (!isLegacy) recordBatch.setPartitionLeaderEpoch(bytes, 0, leaderEpoch);
+    }
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined;
+    throw error;
+  }
+  return batches.subarray(skippedBytes);
 }
 
 async function finish({ log }: Partition, { logStartOffset }: RestoreRecordsRequest): Promise<number> {
