@@ -107,6 +107,11 @@ export class PartitionLog {
     return this.#state.directory;
   }
 
+  /** Whether the disk has only its reserve left, which clients may not use. */
+  get isDiskFullForClients(): boolean {
+    return this.#state.context.reserve.refusesProducersOf(this.topic);
+  }
+
   get config(): LogConfig {
     return this.#state.config;
   }

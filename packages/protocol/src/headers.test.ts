@@ -84,8 +84,8 @@ test("trailing bytes after a message are ignored by default and rejected on requ
 });
 
 test("the generated protocol tables match their source data", () => {
-  // Kafka's, and one of our own.
-  assert.equal(apis.length, 95 + 1);
+  // Kafka's, and five of our own.
+  assert.equal(apis.length, 95 + 5);
   assert.equal(Object.keys(errors).length, 138);
   assert.equal(errors.UNKNOWN_TOPIC_OR_PARTITION.code, 3);
   assert.equal(errors.UNKNOWN_TOPIC_OR_PARTITION.retriable, true);

@@ -372,6 +372,15 @@ test("a topic that a backup has yet to copy is not compacted until the hold is r
   while ((await firstOffset("pending")) === 0);
 });
 
+test("a restore stops at the reserve of a disk", async () => {
+  const location = newLocation();
+  await using old = await startCluster({}, { orders: 1 });
+  await old.send("orders", "a");
+  await old.json("backup", location);
+  await using full = await startCluster({ "samsa.disk.reserve.bytes": String(2 ** 50) });
+  assert.match(await full.refusal("restore", location), /disk is full.*not finished/s);
+});
+
 test("a user who cannot see a topic gets an error instead of a backup without it", async () => {
   await using cluster = await startCluster({ ...authorizer, "allow.everyone.if.no.acl.found": "true" }, { hidden: 1 });
   await cluster.admin.acls.create([

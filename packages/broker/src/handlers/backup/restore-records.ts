@@ -31,6 +31,10 @@ export const restoreRecords = defineHandler({
       return;
     }
     const { log } = partition;
+    if (log.isDiskFullForClients) {
+      exchange.respond({ errorCode: errorCode.POLICY_VIOLATION, errorMessage: "The leader's disk is full." });
+      return;
+    }
     frame.retain();
     let error = await append(partition, request, frame).finally(() => frame.release());
     if (error === errorCode.NONE) {
