@@ -214,3 +214,26 @@ test("health and --without work with Apache Kafka as the active controller, and 
   await controller.kill();
   await operator.finds("no-quorum", "node-down");
 });
+
+test("the console's port has /healthz while the node waits for its quorum, and nothing else is ready", async (t) => {
+  const [port, controllerPort, absentPort, consolePort] = await freePorts(4);
+  const setup = await setUpNode({
+    properties: {
+      listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
+      "controller.quorum.voters": `1@127.0.0.1:${controllerPort},2@127.0.0.1:${absentPort}`,
+      "samsa.console.port": String(consolePort),
+    },
+  });
+  const daemon = startDaemon(...samsaCommand(["start", setup.configFile]));
+  t.after(async () => {
+    await daemon.end("SIGKILL");
+    removeSetup(setup);
+  });
+  await daemon.said(/Waiting for an active controller/, waitMsMax);
+  const statusOf = async (path: string) => (await fetch(`http://127.0.0.1:${consolePort}${path}`)).status;
+  assert.deepEqual(
+    await Promise.all(["/healthz", "/readyz", "/readyz?caught-up", "/"].map(statusOf)),
+    [200, 503, 503, 503],
+  );
+  assert.equal(await daemon.end("SIGTERM"), 0);
+});
