@@ -1,11 +1,13 @@
 /**
  * Measures the CPU per record of 100 bytes in a program that uses an npm client. Each client runs in its own process,
  * so that none is affected by another's garbage.
- *   client-work.ts NAME produce|consume BOOTSTRAP TOPIC COUNT
+ *   client-work.ts NAME produce|consume|idle BOOTSTRAP TOPIC COUNT
  */
 import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
 import { Consumer, MessagesStreamModes, Producer } from "@platformatic/kafka";
 import { Kafka } from "@samsa/client";
+import * as adapter from "@samsa/kafkajs";
 import kafkajs from "kafkajs";
 
 type Work = (count: number) => Promise<void>;
@@ -19,6 +21,8 @@ const value = "v".repeat(100);
 interface MeasuredClient {
   produce(bootstrap: string, topic: string): Promise<Work>;
   consume(bootstrap: string, topic: string): Promise<Work>;
+  /** A member of a group that gets no records. Its count is in seconds. */
+  idle?(bootstrap: string, topic: string): Promise<Work>;
 }
 
 const clients: Readonly<Record<string, MeasuredClient>> = {
@@ -41,33 +45,8 @@ const clients: Readonly<Record<string, MeasuredClient>> = {
       };
     },
   },
-  kafkajs: {
-    async produce(bootstrap, topic) {
-      const producer = kafkajsOf(bootstrap).producer();
-      await producer.connect();
-      const messages = Array.from({ length: together }, () => ({ value }));
-      return async (count) => {
-        for (let sent = 0; sent < count; sent += together) await producer.send({ topic, acks: -1, messages });
-      };
-    },
-    async consume(bootstrap, topic) {
-      const consumer = kafkajsOf(bootstrap).consumer({ groupId: `bench-${process.pid}` });
-      await consumer.connect();
-      await consumer.subscribe({ topic, fromBeginning: true });
-      let read = 0;
-      let wake: () => void = () => {};
-      await consumer.run({
-        eachMessage: async () => {
-          read++;
-          wake();
-        },
-      });
-      return async (count) => {
-        const end = read + count;
-        while (read < end) await new Promise<void>((resolve) => (wake = resolve));
-      };
-    },
-  },
+  kafkajs: withKafkajsApi(kafkajs),
+  "@samsa/kafkajs": withKafkajsApi(adapter as unknown as typeof kafkajs),
   "@platformatic/kafka": {
     async produce(bootstrap, topic) {
       const producer = new Producer({ clientId: "bench", bootstrapBrokers: [bootstrap] });
@@ -89,20 +68,48 @@ const clients: Readonly<Record<string, MeasuredClient>> = {
   },
 };
 
-function kafkajsOf(bootstrap: string) {
-  return new kafkajs.Kafka({ brokers: [bootstrap], logLevel: kafkajs.logLevel.ERROR });
+function withKafkajsApi(library: typeof kafkajs): MeasuredClient {
+  const kafkaOf = (bootstrap: string) => new library.Kafka({ brokers: [bootstrap], logLevel: library.logLevel.ERROR });
+  const consume = async (bootstrap: string, topic: string, fromBeginning: boolean, each: () => void) => {
+    const consumer = kafkaOf(bootstrap).consumer({ groupId: `bench-${process.pid}` });
+    await consumer.connect();
+    await consumer.subscribe({ topic, fromBeginning });
+    await consumer.run({ eachMessage: async () => each() });
+  };
+  return {
+    async produce(bootstrap, topic) {
+      const producer = kafkaOf(bootstrap).producer();
+      await producer.connect();
+      const messages = Array.from({ length: together }, () => ({ value }));
+      return async (count) => {
+        for (let sent = 0; sent < count; sent += together) await producer.send({ topic, acks: -1, messages });
+      };
+    },
+    async consume(bootstrap, topic) {
+      return (count) =>
+        new Promise((resolve, reject) => {
+          let read = 0;
+          consume(bootstrap, topic, true, () => ++read === count && resolve()).catch(reject);
+        });
+    },
+    async idle(bootstrap, topic) {
+      await consume(bootstrap, topic, false, () => {});
+      return (seconds) => setTimeout(1000 * seconds);
+    },
+  };
 }
 
 const [name = "", verb = "", bootstrap = "", topic = "", count = ""] = process.argv.slice(2);
 const client = clients[name];
 assert(
-  client !== undefined && (verb === "produce" || verb === "consume"),
-  "NAME produce|consume BOOTSTRAP TOPIC COUNT",
+  client !== undefined && (verb === "produce" || verb === "consume" || verb === "idle"),
+  "NAME produce|consume|idle BOOTSTRAP TOPIC COUNT",
 );
 const records = Number(count);
 let [startedMs, before] = [performance.now(), process.cpuUsage()];
-const work = await client[verb](bootstrap, topic);
-if (verb === "produce") {
+const work = await client[verb]?.(bootstrap, topic);
+assert(work !== undefined, `${name} has no ${verb}`);
+if (verb !== "consume") {
   await work(records / warmShare);
   [startedMs, before] = [performance.now(), process.cpuUsage()];
 }

@@ -9,21 +9,23 @@ import { run } from "@samsa/interop-tests/processes";
 import { onOneBroker, topic } from "./broker-turn.ts";
 import { median } from "./report.ts";
 
-const clientNames = ["samsa", "librdkafka", "@platformatic/kafka", "kafkajs"] as const;
+const clientNames = ["samsa", "librdkafka", "@platformatic/kafka", "kafkajs", "@samsa/kafkajs"] as const;
 type ClientName = (typeof clientNames)[number];
 const verbs = ["produce", "consume"] as const;
-type Verb = (typeof verbs)[number];
+type Verb = (typeof verbs)[number] | "idle";
 
 const sizes = {
-  full: { rounds: 3, records: 2_000_000 },
-  quick: { rounds: 1, records: 1_000_000 },
+  full: { rounds: 3, records: 2_000_000, idleSeconds: 20 },
+  quick: { rounds: 1, records: 1_000_000, idleSeconds: 10 },
 } as const;
 /** The required fraction of @platformatic/kafka's result. */
 const neededShare = 1 / 3;
+/** The required fractions of kafkajs's results for `@samsa/kafkajs`. */
+const adapterShares = { records: 0.6, idle: 0.2 };
 const runMsMax = 600_000;
 
 export async function runClientBench(name: keyof typeof sizes): Promise<void> {
-  const { rounds, records } = sizes[name];
+  const { rounds, records, idleSeconds } = sizes[name];
   install(["kafka", "python"]);
   const measured = new Map<string, number[]>();
   await onOneBroker("apache-kafka", async (broker) => {
@@ -39,6 +41,10 @@ export async function runClientBench(name: keyof typeof sizes): Promise<void> {
           measured.set(key, [...(measured.get(key) ?? []), each]);
           console.log(`round ${round}: ${client} ${verb}: ${each.toFixed(2)} CPU-µs a record`);
         }
+        if (!client.endsWith("kafkajs")) continue;
+        const idle = ((await cpuOf(client, "idle", [bootstrap, records100, String(idleSeconds)])) * 1e6) / idleSeconds;
+        measured.set(`${client} idle`, [...(measured.get(`${client} idle`) ?? []), idle]);
+        console.log(`round ${round}: ${client} idle: ${idle.toFixed(0)} CPU-µs a second`);
       }
     }
   });
@@ -63,12 +69,22 @@ function report(measured: ReadonlyMap<string, readonly number[]>): void {
   for (const client of clientNames) {
     console.log(`| ${client} | ${of(client, "produce").toFixed(2)} | ${of(client, "consume").toFixed(2)} |`);
   }
-  for (const verb of verbs) {
-    const share = of("samsa", verb) / of("@platformatic/kafka", verb);
-    const isReached = share <= neededShare;
-    if (!isReached) process.exitCode = 1;
-    console.log(
-      `${verb}: ${share.toFixed(2)} × @platformatic/kafka's (needed 0.33): ${isReached ? "reached" : "missed"}`,
-    );
-  }
+  for (const verb of verbs)
+    judge(verb, of("samsa", verb) / of("@platformatic/kafka", verb), "@platformatic/kafka", neededShare);
+  const both = (client: ClientName): number => of(client, "produce") + of(client, "consume");
+  judge(
+    "@samsa/kafkajs, send and eachMessage",
+    both("@samsa/kafkajs") / both("kafkajs"),
+    "kafkajs",
+    adapterShares.records,
+  );
+  judge("@samsa/kafkajs, idle", of("@samsa/kafkajs", "idle") / of("kafkajs", "idle"), "kafkajs", adapterShares.idle);
+}
+
+function judge(what: string, share: number, other: ClientName, needed: number): void {
+  const isReached = share <= needed;
+  if (!isReached) process.exitCode = 1;
+  console.log(
+    `${what}: ${share.toFixed(2)} × ${other}'s (needed ${needed.toFixed(2)}): ${isReached ? "reached" : "missed"}`,
+  );
 }

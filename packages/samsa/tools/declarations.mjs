@@ -12,12 +12,20 @@ export { library };
  * @param {keyof typeof library} name
  * @returns {Promise<string>}
  */
-export async function declarationsOf(name) {
+export function declarationsOf(name) {
+  return bundledDeclarations(library[name]);
+}
+
+/**
+ * @param {string} path of a source file
+ * @returns {Promise<string>}
+ */
+export async function bundledDeclarations(path) {
   const bundle = await rolldown({
-    input: { [name]: library[name] },
+    input: { index: path },
     cwd: root,
     checks: { bundlerTimings: false },
-    external: ["@samsa/client"],
+    external: ["@samsa/client", /^node:/],
     plugins: [dts({ generator: "oxc", oxc: { stripInternal: true }, dtsOnly: true, cwd: root })],
   });
   const { output } = await bundle.generate();

@@ -1,6 +1,6 @@
 /**
  * Builds the packages and packs them as npm publishes them, into the current directory or into DIRECTORY: `samsa`, with
- * everything in it, and `@samsa/client`, for those who need no broker.
+ * everything in it, `@samsa/client`, for those who need no broker, and `@samsa/kafkajs`.
  *
  *   npm run pack [-- DIRECTORY]
  *
@@ -8,27 +8,25 @@
  * warn everybody who installs the file.
  */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { buildSync } from "esbuild";
 import { bundling, root } from "./bundling.mjs";
 import { forwardToSources } from "./forward-to-sources.mjs";
 import { linuxPackages, writeLmdbBuilds } from "./lmdb-builds.ts";
+import { packStaged } from "./pack-staged.ts";
 
 const calledFrom = process.env.INIT_CWD ?? process.cwd();
 const destination = resolve(calledFrom, process.argv[2] ?? ".");
-const isWindows = process.platform === "win32";
 
 execFileSync(process.execPath, [join(import.meta.dirname, "build.mjs")], { stdio: "inherit" });
-mkdirSync(destination, { recursive: true });
 const { scripts, workspaces, devDependencies, overrides, ...samsa } = JSON.parse(
   readFileSync(join(root, "package.json"), "utf8"),
 );
 
 const { optionalDependencies: native } = samsa;
 const withBuilds = { ...samsa, optionalDependencies: without(native, (name) => linuxPackages.includes(name)) };
-pack(withBuilds, (staged) => {
+packStaged(withBuilds, destination, (staged) => {
   for (const name of ["bin", "dist", "README.md"]) cpSync(join(root, name), join(staged, name), { recursive: true });
   writeLmdbBuilds(join(staged, "dist/lmdb"));
 });
@@ -50,7 +48,7 @@ const client = {
   optionalDependencies,
 };
 
-pack(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), (staged) => {
+packStaged(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), destination, (staged) => {
   for (const name of ["client.d.ts", "client.d.cts", "page"])
     cpSync(join(root, "dist", name), join(staged, name), { recursive: true });
   for (const [page, name] of [
@@ -67,25 +65,12 @@ pack(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), (staged) =>
   buildSync({ ...options, outfile: join(staged, "client.cjs"), format: "cjs", supported: { "dynamic-import": false } });
 });
 
+execFileSync(process.execPath, [join(root, "packages/kafkajs/tools/pack.ts"), destination], { stdio: "inherit" });
+
 // Programs in the clone import the sources again.
 rmSync(join(root, "dist"), { recursive: true });
 forwardToSources(join(root, "dist"));
 
 function without(dependencies: Readonly<Record<string, string>>, isLeftOut: (name: string) => boolean) {
   return Object.fromEntries(Object.entries(dependencies).filter(([name]) => !isLeftOut(name)));
-}
-
-/** `fill`: adds the files of the package other than its package.json and the licence. */
-function pack(published: object, fill: (staged: string) => void): void {
-  const staged = mkdtempSync(join(tmpdir(), "samsa-pack-"));
-  try {
-    fill(staged);
-    for (const name of ["LICENSE", "NOTICE"]) cpSync(join(root, name), join(staged, name));
-    writeFileSync(join(staged, "package.json"), `${JSON.stringify(published, null, 2)}\n`);
-    // With the default level, npm lists every file.
-    const command = ["pack", "--loglevel=warn", "--pack-destination", destination];
-    execFileSync(isWindows ? "npm.cmd" : "npm", command, { cwd: staged, stdio: "inherit", shell: isWindows });
-  } finally {
-    rmSync(staged, { recursive: true, force: true });
-  }
 }

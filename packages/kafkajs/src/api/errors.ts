@@ -199,7 +199,7 @@ export interface KafkaJSDeleteTopicRecordsErrorTopic {
 
 export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   override readonly name: string = "KafkaJSDeleteTopicRecordsError";
-  readonly partitions: KafkaJSDeleteTopicRecordsErrorPartition[];
+  readonly partitions?: KafkaJSDeleteTopicRecordsErrorPartition[];
 
   constructor({ topic, partitions }: KafkaJSDeleteTopicRecordsErrorTopic) {
     const retriable = partitions.every(({ error }) => error?.retriable !== false);

@@ -15,10 +15,15 @@ export type RemoveInstrumentationEventListener<_Name> = () => void;
 export interface EventSource<Names, Events extends Record<keyof Names, unknown>> {
   readonly events: Names;
   /** Returns a function that removes the listener. */
-  on<Name extends ValueOf<Names>>(name: Name, listener: (event: Events[KeyOf<Names, Name>]) => void): () => void;
+  on<Name extends ValueOf<Names>>(
+    name: Name & Single<Name>,
+    listener: (event: Events[KeyOf<Names, Name>]) => void,
+  ): () => void;
   on(name: ValueOf<Names>, listener: (event: InstrumentationEvent<Untyped>) => void): () => void;
 }
 
+/** A union of names becomes `never`, so that it gets the overload without a typed payload. */
+type Single<Name, All = Name> = Name extends unknown ? ([All] extends [Name] ? Name : never) : never;
 type KeyOf<Names, Name> = { [Key in keyof Names]: Names[Key] extends Name ? Key : never }[keyof Names];
 
 type SentRequest = Record<"broker" | "clientId" | "apiName", string> &

@@ -44,8 +44,7 @@ export function checkResponses(responses: readonly Parameters<typeof errorOfResp
 export function translated(error: unknown, policy: RetryPolicy): Error {
   if (!KafkaError.is(error)) return error as Error;
   const { code, message, cause } = error;
-  if (code === "SASL_AUTHENTICATION_FAILED" || code === "UNSUPPORTED_SASL_MECHANISM")
-    return new KafkaJSSASLAuthenticationError(message, { cause });
+  if (code === "SASL_AUTHENTICATION_FAILED") return new KafkaJSSASLAuthenticationError(message, { cause });
   if (code === "CONNECTION_FAILED") return new KafkaJSConnectionError(message, systemCodeOf(cause));
   if (code === "TIMED_OUT")
     return KafkaError.is(cause)

@@ -67,7 +67,7 @@ export class Session {
   connect(): Promise<Client> {
     if (this.#connecting === undefined) {
       const ending = new AbortController();
-      const done = retrying(this.settings.retry, () => this.#open(ending.signal), ending.signal);
+      const done = this.#openWithRetries(ending.signal);
       this.#connecting = { done, ending };
       done.catch(() => {
         if (this.#connecting?.done === done) this.#connecting = undefined;
@@ -111,10 +111,16 @@ export class Session {
     });
   }
 
-  async #open(signal: AbortSignal): Promise<Client> {
+  async #openWithRetries(signal: AbortSignal): Promise<Client> {
+    const firstResult = [await this.#brokers()];
+    const open = async () => this.#open(firstResult.pop() ?? (await this.#brokers()), signal);
+    return retrying(this.settings.retry, open, signal);
+  }
+
+  async #open(brokers: readonly string[], signal: AbortSignal): Promise<Client> {
     let client: Client | undefined;
     try {
-      client = this.#createClient(await this.#brokers());
+      client = this.#createClient(brokers);
       const deadline = new Deadline(client.cluster.world.clock, this.timeoutMs, signal);
       deadline.check();
       await client.cluster.refreshIfOld(deadline);

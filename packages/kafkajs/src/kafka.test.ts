@@ -1,0 +1,230 @@
+/** What the adapter does better than kafkajs, so that no scenario can compare it. */
+import assert from "node:assert/strict";
+import { connect, type Socket } from "node:net";
+import { after, before, describe, type TestContext, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { type RunningNode, startNode } from "samsa";
+import type { KafkaConfig } from "./api/configuration.ts";
+import type { Consumer, ConsumerConfig } from "./api/consumer.ts";
+import type { ConsumerCrashEvent } from "./api/events.ts";
+import type { Producer, ProducerConfig } from "./api/producer.ts";
+import { Kafka } from "./index.ts";
+
+let node: RunningNode;
+
+before(async () => {
+  const topics = Object.fromEntries(
+    ["order", "missing", "slow", "first", "stopped", "assigner", "aborted"].map((name) => [name, 1]),
+  );
+  const properties = {
+    "group.initial.rebalance.delay.ms": "0",
+    "group.min.session.timeout.ms": "100",
+    "auto.create.topics.enable": "false",
+  };
+  node = await startNode({ topics, properties });
+});
+
+after(() => node?.stop());
+
+const kafkaWith = (config: Partial<KafkaConfig> = {}) =>
+  new Kafka({ brokers: [node.bootstrapServers], logLevel: 0, connectionTimeout: 10_000, ...config });
+
+async function producerOf(context: TestContext, config: ProducerConfig = {}, kafka = kafkaWith()): Promise<Producer> {
+  const producer = kafka.producer(config);
+  context.after(producer.disconnect);
+  await producer.connect();
+  return producer;
+}
+
+async function consumerOf(
+  context: TestContext,
+  topic: string,
+  config: Partial<ConsumerConfig> = {},
+  fromBeginning = true,
+): Promise<Consumer> {
+  const consumer = kafkaWith().consumer({ groupId: topic, ...config });
+  context.after(consumer.disconnect);
+  await consumer.subscribe({ topic, fromBeginning });
+  return consumer;
+}
+
+async function valuesUpTo(context: TestContext, topic: string, last: string): Promise<string[]> {
+  const consumer = await consumerOf(context, topic);
+  const values: string[] = [];
+  const { promise, resolve } = Promise.withResolvers<string[]>();
+  await consumer.run({
+    eachMessage: async ({ message }) =>
+      void (values.push(String(message.value)) && values.at(-1) === last && resolve(values)),
+  });
+  return promise;
+}
+
+const next = (consumer: Consumer, name: keyof Consumer["events"]) =>
+  new Promise<ConsumerCrashEvent["payload"]>((resolve) =>
+    consumer.on(consumer.events[name], ({ payload }) => resolve(payload)),
+  );
+const numbers = (count: number) => Array.from({ length: count }, (_, number) => String(number));
+
+describe("the adapter", { concurrency: true }, () => {
+  test("concurrent sends are batched, and keep their order across acks and compression", async (context) => {
+    const producer = await producerOf(context);
+    let requests = 0;
+    producer.on(producer.events.REQUEST, ({ payload }) => payload.apiName === "Produce" && requests++);
+    const values = numbers(1500);
+    const settingsOf = (turn: number) => ({ acks: (turn % 3) - 1, compression: turn % 5 });
+    await Promise.all(
+      values.map((value, index) =>
+        producer.send({ topic: "order", messages: [{ value }], ...settingsOf(Math.floor(index / 100)) }),
+      ),
+    );
+    assert.equal(requests, 15);
+    assert.deepEqual(await valuesUpTo(context, "order", "1499"), values);
+  });
+
+  for (const idempotent of [false, true]) {
+    test(`sends keep their order when the connection is cut, with idempotent: ${idempotent}`, async (context) => {
+      const topic = `cut-${idempotent}`;
+      const sockets: Socket[] = [];
+      const kafka = kafkaWith({
+        socketFactory: ({ host, port, onConnect }) => sockets[sockets.push(connect({ host, port }, onConnect)) - 1]!,
+      });
+      const admin = kafkaWith().admin();
+      context.after(admin.disconnect);
+      await admin.createTopics({ topics: [{ topic }] });
+      const producer = await producerOf(
+        context,
+        { idempotent, retry: { retries: 20, initialRetryTime: 5, multiplier: 1 } },
+        kafka,
+      );
+      await producer.send({ topic, messages: [{ value: "0" }] });
+      const sends: Promise<unknown>[] = [];
+      for (const value of numbers(40).slice(1)) {
+        sends.push(producer.send({ topic, messages: [{ value }], compression: Number(value) % 2 }));
+        await setImmediate();
+        if (value === "1" || value === "20") for (const socket of sockets) socket.destroy();
+      }
+      await Promise.all(sends);
+      const stored = await valuesUpTo(context, topic, "39");
+      // Without idempotence a retry may repeat the last batch.
+      assert.deepEqual(idempotent ? stored : stored.filter((value, index) => value !== stored[index - 1]), numbers(40));
+    });
+  }
+
+  test("a send with a missing topic or partition, or with a record that is too large, stores nothing and fails alone", async (context) => {
+    const topic = "missing";
+    const producer = await producerOf(context, { retry: { retries: 1, initialRetryTime: 20 } });
+    const admin = kafkaWith().admin();
+    context.after(admin.disconnect);
+    await admin.alterConfigs({
+      resources: [{ type: 2, name: topic, configEntries: [{ name: "max.message.bytes", value: "1000" }] }],
+    });
+    const sends = [
+      producer.send({ topic, messages: [{ value: "0" }] }),
+      producer.sendBatch({
+        topicMessages: [topic, "nowhere"].map((name) => ({ topic: name, messages: [{ value: "no" }] })),
+      }),
+      producer.send({ topic, messages: [{ value: "1" }] }),
+      producer.send({ topic, messages: [{ value: "no" }, { value: "no", partition: 1 }] }),
+      producer.send({ topic, messages: [{ value: "2" }] }),
+      producer.send({ topic, messages: [{ value: "no" }, { value: "x".repeat(2000) }] }),
+      producer.send({ topic, messages: [{ value: "3" }] }),
+    ];
+    const outcomes = await Promise.all(
+      sends.map((send) =>
+        send.then(
+          ([sent]) => sent?.baseOffset,
+          (error) => error.type ?? error.name,
+        ),
+      ),
+    );
+    assert.deepEqual(outcomes, [
+      "0",
+      "KafkaJSNumberOfRetriesExceeded",
+      "1",
+      "KafkaJSNonRetriableError",
+      "2",
+      "MESSAGE_TOO_LARGE",
+      "3",
+    ]);
+    assert.deepEqual(await valuesUpTo(context, topic, "3"), numbers(4));
+  });
+
+  test("a send that is not awaited ends with its own transaction", async (context) => {
+    const producer = await producerOf(context, { transactionalId: "aborted" });
+    for (const end of ["abort", "commit"] as const) {
+      const transaction = await producer.transaction();
+      const sending = transaction.send({ topic: "aborted", messages: [{ value: end }] });
+      await Promise.all([transaction[end](), sending]);
+    }
+    assert.deepEqual(await valuesUpTo(context, "aborted", "commit"), ["commit"]);
+  });
+
+  test("a handler that takes longer than the session stays in its group", async (context) => {
+    await (await producerOf(context)).send({ topic: "slow", messages: [{ value: "v" }] });
+    const consumer = await consumerOf(context, "slow", { sessionTimeout: 1500, heartbeatInterval: 200 });
+    let joins = 0;
+    consumer.on(consumer.events.GROUP_JOIN, () => joins++);
+    await consumer.run({
+      async eachMessage() {
+        for (let count = 0; count < 9; count++) await next(consumer, "HEARTBEAT");
+      },
+    });
+    await next(consumer, "COMMIT_OFFSETS");
+    assert.equal(joins, 1);
+  });
+
+  test("a crash before the first commit does not skip the records after the start", async (context) => {
+    const consumer = await consumerOf(context, "first", { retry: { retries: 0, initialRetryTime: 10 } }, false);
+    const offsets: string[] = [];
+    await consumer.run({
+      async eachMessage({ message }) {
+        if (offsets.push(message.offset) === 1) throw new Error("once");
+      },
+    });
+    const committed = next(consumer, "COMMIT_OFFSETS");
+    await (await producerOf(context)).send({ topic: "first", messages: [{ value: "v" }] });
+    await committed;
+    assert.deepEqual(offsets, ["0", "0"]);
+  });
+
+  test("a consumer that is stopped during its join or its crash stays stopped", async (context) => {
+    await (await producerOf(context)).send({ topic: "stopped", messages: [{ value: "v" }] });
+    const restartOnFailure = () => consumer.disconnect().then(() => true);
+    const consumer: Consumer = await consumerOf(context, "stopped", { retry: { retries: 0, restartOnFailure } });
+    const eachMessage = () => Promise.reject(new Error("always"));
+    await Promise.all([consumer.run({ eachMessage }), consumer.stop()]);
+    assert.throws(() => consumer.pause([]), /not running/);
+    const crash = next(consumer, "CRASH");
+    await consumer.run({ eachMessage });
+    assert.equal((await crash).restart, false);
+  });
+
+  test("an assigner or a partitioner that throws fails the join or the send, with its error as the cause", async (context) => {
+    const cause = new Error("own");
+    const fail = (): never => {
+      throw cause;
+    };
+    const assigner = () => ({
+      name: "own",
+      version: 0,
+      assign: fail,
+      protocol: () => ({ name: "own", metadata: Buffer.alloc(10) }),
+    });
+    const consumer = await consumerOf(context, "assigner", { partitionAssigners: [assigner] });
+    const [{ error, restart }] = await Promise.all([next(consumer, "CRASH"), consumer.run()]);
+    assert.deepEqual([error.name, error.cause, restart], ["KafkaJSNonRetriableError", cause, false]);
+    const producer = await producerOf(context, { createPartitioner: () => fail });
+    await assert.rejects(producer.send({ topic: "assigner", messages: [{ value: "v" }] }), {
+      name: "KafkaJSNonRetriableError",
+      cause,
+    });
+  });
+
+  test("an option that cannot be honoured is refused by name when the client is created", () => {
+    const refused = (name: string) => ({ name: "KafkaJSNonRetriableError", message: RegExp(name) });
+    assert.throws(() => kafkaWith({ sasl: { mechanism: "gssapi" } as never }), refused("sasl.mechanism"));
+    assert.throws(() => kafkaWith({ requestTimeout: "soon" as never }), refused("requestTimeout"));
+    assert.throws(() => kafkaWith().producer({ maxInFlightRequests: 0 }), refused("maxInFlightRequests"));
+    assert.throws(() => kafkaWith().consumer({ groupId: "g", partitionAssigners: [] }), refused("partitionAssigners"));
+  });
+});
