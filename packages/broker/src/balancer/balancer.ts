@@ -28,7 +28,7 @@ import type { NodeConfig } from "../configuration/node-config.ts";
 import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
 import { BatchRequests, type Reassignment } from "./batch-requests.ts";
-import { hasBalancer, reportOf } from "./broker-reports.ts";
+import { differingRetentionKey, hasBalancer, reportOf } from "./broker-reports.ts";
 import { PartitionHistory } from "./partition-history.ts";
 
 const batchMovesMax = 10;
@@ -186,6 +186,13 @@ export class Balancer {
     const isHealingOnly = isOperatorReassigning || nowMs - this.#brokersChangedMs < settleIntervals * intervalMs;
     const options = { lostBrokers: this.#lostBrokers(load, nowMs), isHealingOnly, movesMax: batchMovesMax };
     const { moves, blocked } = planBalance({ ...load, brokers }, options);
+    // A broker with a shorter retention would delete the records that are moved to it.
+    const online = brokers.filter(({ isOnline }) => isOnline).map(({ id }) => id);
+    const differing = moves.length === 0 ? undefined : await differingRetentionKey(this.#brokers, online);
+    if (differing !== undefined) {
+      this.#logProblem(`The balancer pauses, because the brokers have different defaults for ${differing}`);
+      return false;
+    }
     const [first] = blocked;
     this.#logProblem(
       first && `Replicas of broker ${first.broker} cannot be replaced; samsa health shows what is missing`,

@@ -14,11 +14,13 @@ import { describeConfigsRequest } from "@samsa/protocol/messages/describe-config
 import { describeConfigsResponse } from "@samsa/protocol/messages/describe-configs-response";
 import { describeLogDirsRequest } from "@samsa/protocol/messages/describe-log-dirs-request";
 import { describeLogDirsResponse } from "@samsa/protocol/messages/describe-log-dirs-response";
+import { requestTopicDefaults } from "../configuration/topic-defaults-mismatch-warning.ts";
 import type { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
 
 const configsApi = { request: describeConfigsRequest, response: describeConfigsResponse };
 const logDirsApi = { request: describeLogDirsRequest, response: describeLogDirsResponse };
 const remoteStorageKey = "remote.log.storage.system.enable";
+const retentionKeys = ["retention.ms", "retention.bytes", "cleanup.policy"];
 /** What brokers have reported about themselves. It changes only with a restart, which replaces the registration. */
 const withBalancer = new WeakSet<BrokerRegistration>();
 const withRemoteStorage = new WeakMap<BrokerRegistration, boolean>();
@@ -48,6 +50,15 @@ export async function reportOf(brokers: InterBrokerClient, broker: BrokerRegistr
     if (KafkaError.is(error)) return offline;
     throw error;
   }
+}
+
+/** Returns a setting that decides which records are deleted, and whose default differs between the brokers. */
+export async function differingRetentionKey(
+  brokers: InterBrokerClient,
+  ids: readonly number[],
+): Promise<string | undefined> {
+  const defaults = await Promise.all(ids.map((id) => requestTopicDefaults(brokers, id)));
+  return retentionKeys.find((key) => new Set(defaults.map((each) => each.get(key))).size > 1);
 }
 
 async function describeConfigs(brokers: InterBrokerClient, id: number, configurationKeys: string[]) {

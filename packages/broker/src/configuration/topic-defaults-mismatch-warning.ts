@@ -83,13 +83,7 @@ export class TopicDefaultsMismatchWarning {
   }
 
   async #compare(id: number): Promise<void> {
-    const resource = { resourceType: configResourceType.broker, resourceName: `${id}`, configurationKeys: brokerKeys };
-    const [result] = (await this.#brokers.call(id, "requests", api, { resources: [resource] })).results;
-    if (result?.errorCode !== errorCode.NONE) throw new Error(result?.errorMessage ?? "no result");
-    const settings = result.configs.flatMap(({ name, value, configSource: source }) =>
-      value === null || source === configSource.default ? [] : [[name, value] as const],
-    );
-    const other = topicDefaultsOf(new Map(settings));
+    const other = await requestTopicDefaults(this.#brokers, id);
     const differences = [...topicDefaultsOf(this.#configuration.current)]
       .filter(([key, value]) => other.get(key) !== value)
       .map(
@@ -101,4 +95,18 @@ export class TopicDefaultsMismatchWarning {
       `The defaults for topics differ, so their replicas may keep different records: ${differences.join("; ")}. Give all nodes the same settings`,
     );
   }
+}
+
+/** Returns the broker's defaults by the keys of topics. Rejects if there is no valid response. */
+export async function requestTopicDefaults(
+  brokers: InterBrokerClient,
+  id: number,
+): Promise<ReadonlyMap<string, string>> {
+  const resource = { resourceType: configResourceType.broker, resourceName: `${id}`, configurationKeys: brokerKeys };
+  const [result] = (await brokers.call(id, "requests", api, { resources: [resource] })).results;
+  if (result?.errorCode !== errorCode.NONE) throw new Error(result?.errorMessage ?? "no result");
+  const settings = result.configs.flatMap(({ name, value, configSource: source }) =>
+    value === null || source === configSource.default ? [] : [[name, value] as const],
+  );
+  return topicDefaultsOf(new Map(settings));
 }
