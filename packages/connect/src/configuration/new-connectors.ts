@@ -16,6 +16,7 @@ const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
     },
   ],
   ["mariadb", { "snapshot.on.alter": "true" }],
+  ["mysql", { "snapshot.on.alter": "true" }],
   ["postgresql-sink", { "decode.keys": "true" }],
   ["redis", { "decode.keys": "true" }],
   ["opensearch", { "decode.keys": "true" }],

@@ -19,7 +19,14 @@ export function builtInConnectors(version: string): readonly ConnectorPlugin[] {
       type: "source",
       version,
       replaces: ["io.debezium.connector.mariadb.MariaDbConnector"],
-      load: async () => (await import("./mysql/mysql-source.ts")).mariadbSource(version),
+      load: async () => (await import("./mysql/mysql-source.ts")).binlogSource("mariadb", version),
+    },
+    {
+      name: "mysql",
+      type: "source",
+      version,
+      replaces: ["io.debezium.connector.mysql.MySqlConnector"],
+      load: async () => (await import("./mysql/mysql-source.ts")).binlogSource("mysql", version),
     },
     {
       name: "postgresql-sink",

@@ -75,7 +75,7 @@ seeded("a statement that may change rows is never harmless, and an unlisted even
   const prefix = pick(["", "/* CREATE USER */ ", "-- x\n", "/*!40000 ", "SET STATEMENT a=1 FOR "]);
   assert.equal(parseStatement(prefix + sql, "shop").type, type, prefix + sql);
   const code = pick([0, 1, 6, 20, 26, 33, 39, 40, 172, 255]);
-  assert.equal(new EventDecoder(new Map()).decode(code, {} as never, Buffer.alloc(0)).type, "unknown");
+  assert.equal(new EventDecoder(new Map(), "mariadb").decode(code, {} as never, Buffer.alloc(0)).type, "unknown");
 });
 
 seeded("only committed rows are read, with any memory limit and restarts between transactions", 5, async (pick) => {

@@ -57,7 +57,7 @@ export async function readTables(server: Database, only?: TableName): Promise<re
   });
 }
 
-/** The binlog has values of these types as bytes. */
+/** MariaDB's binlog has values of these types as bytes. */
 const loggedTypes: ReadonlyMap<string, string> = new Map([
   ["inet4", "binary(4)"],
   ["inet6", "binary(16)"],
@@ -84,7 +84,7 @@ export async function readColumns(server: Database, { database, table }: TableNa
     );
   return found.map(({ COLUMN_NAME: name, DATA_TYPE: base, COLUMN_TYPE: type, IS_NULLABLE: isNullable }) => ({
     name: String(name),
-    type: { text: loggedTypes.get(String(base)) ?? String(type), labels: labelsIn(String(type)) },
+    type: { text: (server.flavor === "mariadb" && loggedTypes.get(String(base))) || String(type), labels: labelsIn(String(type)) },
     isNullable: isNullable === "YES",
     keyPosition: Number(key?.find((part) => part.COLUMN_NAME === name)?.SEQ_IN_INDEX ?? 0) - 1,
   }));
@@ -107,6 +107,8 @@ export async function mayWriteOtherTables(server: Database, { database, table }:
 
 /** The tables whose rows a foreign key changes. The binlog does not have such changes. */
 export async function readCascadingTables(server: Database): Promise<readonly TableName[]> {
+  // Since MySQL 9.6, the server executes and logs them by default.
+  if ((await server.variable("innodb_native_foreign_keys")) === "OFF") return [];
   const found = await server.query(
     `SELECT DISTINCT CONSTRAINT_SCHEMA, TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS
       WHERE DELETE_RULE IN ('CASCADE', 'SET NULL') OR UPDATE_RULE IN ('CASCADE', 'SET NULL')`,

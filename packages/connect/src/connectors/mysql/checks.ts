@@ -17,24 +17,61 @@ async function serverErrors(server: Database, config: MysqlSettings): Promise<re
   if ((await server.variable("log_bin")) !== "ON")
     return ["The server writes no binlog. Start it with log_bin, binlog_format=ROW and binlog_row_metadata=FULL."];
   const errors: string[] = [];
+  const isMysql = server.flavor === "mysql";
   for (const [name, required] of [
     ["binlog_format", "ROW"],
     ["binlog_row_image", "FULL"],
     ["binlog_row_metadata", "FULL"],
+    // MariaDB does not have it.
+    ["binlog_row_value_options", ""],
   ] as const) {
     const value = await server.variable(name);
     if (value.toUpperCase() !== required)
       errors.push(
-        `${name} is ${value}. SET GLOBAL ${name} = '${required}'; changes it, and the server's configuration file keeps it.`,
+        isMysql ? `${name} is ${value}. SET PERSIST ${name} = '${required}'; changes it.` : `${name} is ${value}. SET GLOBAL ${name} = '${required}'; changes it, and the server's configuration file keeps it.`,
       );
   }
+  const grants = (await server.query("SHOW GRANTS")).flatMap((row) => Object.values(row)).join("\n");
+  if (isMysql) errors.push(...(await mysqlErrors(server, config, grants)));
   if (config["snapshot.mode"] === "initial_only") return errors;
   const [replicating] = await server.query("SHOW GLOBAL STATUS LIKE 'Slaves_running'");
   if (Number(replicating?.Value) > 0 && (await server.variable("log_slave_updates")) !== "ON")
     errors.push("The server is a replica whose binlog lacks the replicated changes. Start it with log_slave_updates.");
-  const grants = (await server.query("SHOW GRANTS")).flatMap((row) => Object.values(row));
-  if (!grants.some((grant) => /(?:ALL PRIVILEGES|REPLICATION (?:SLAVE|REPLICA)(?:,.*)?) ON \*\.\*/.test(String(grant))))
-    errors.push(`The user may not read the binlog. GRANT REPLICATION SLAVE ON *.* TO ${await userOf(server)};`);
+  if (!hasGlobal(grants, "REPLICATION (?:SLAVE|REPLICA)"))
+    errors.push(`The user may not read the binlog. GRANT REPLICATION SLAVE ON *.* TO ${await server.user()};`);
+  return errors;
+}
+
+const hasGlobal = (grants: string, privilege: string): boolean =>
+  new RegExp(String.raw`(?:ALL PRIVILEGES|${privilege}(?:,.*)?) ON \*\.\*`).test(grants);
+
+async function mysqlErrors(server: Database, config: MysqlSettings, grants: string): Promise<readonly string[]> {
+  const errors: string[] = [];
+  const needsLock = takesSnapshots(config) && config["snapshot.locking.mode"].toLowerCase() !== "none";
+  const mayLock = /RELOAD|FLUSH_TABLES|LOCK TABLES|ALL PRIVILEGES/.test(grants);
+  if (needsLock && !mayLock && (await server.variable("gtid_mode")) !== "ON")
+    errors.push(await server.missingLockMessage());
+  if (!hasGlobal(grants, "(?:REPLICATION CLIENT|SUPER)"))
+    return [
+      ...errors,
+      `The user may not read the binlog's position. GRANT REPLICATION CLIENT ON *.* TO ${await server.user()};`,
+    ];
+  if (config["snapshot.mode"] === "initial_only") return errors;
+  // Both have other names before 8.0.26.
+  const updates = (await server.variable("log_replica_updates")) || (await server.variable("log_slave_updates"));
+  const channels = () => server.query("SHOW REPLICA STATUS").catch(() => server.query("SHOW SLAVE STATUS"));
+  if (updates !== "ON" && (await channels()).length > 0)
+    errors.push("The server is a replica whose binlog lacks the replicated changes. Start it with log_replica_updates.");
+  const status = await server.binlogStatus();
+  const [only = [], ignored = []] = [status.Binlog_Do_DB, status.Binlog_Ignore_DB].map((list) =>
+    list ? String(list).split(",") : [],
+  );
+  if (only.length + ignored.length === 0) return errors;
+  const unlogged = (await readTables(server))
+    .filter(isTableCaptured(config))
+    .find(({ database }) => (only.length > 0 ? !only.includes(database) : ignored.includes(database)));
+  if (unlogged !== undefined)
+    errors.push(`The binlog lacks the database ${unlogged.database}. Start the server without binlog-do-db and binlog-ignore-db.`);
   return errors;
 }
 
@@ -44,7 +81,7 @@ async function tableErrors(server: Database, config: MysqlSettings): Promise<rea
   const isRead = isTableCaptured(config);
   const tables = (await readTables(server)).filter((table) => isRead(table));
   const errors: SettingError[] = [];
-  const user = await userOf(server);
+  const user = await server.user();
   const denied = (name: string): SettingError => ({
     setting,
     message: `The user may not read ${name}. GRANT SELECT ON ${name} TO ${user};`,
@@ -65,9 +102,4 @@ async function tableErrors(server: Database, config: MysqlSettings): Promise<rea
     return [{ setting, message: `The user sees no database ${database}. There are: ${databases.join(", ")}.` }];
   // The tables of a list may be created later. Until then the status says that there are none.
   return [];
-}
-
-async function userOf(server: Database): Promise<string> {
-  const [row] = await server.query("SELECT CURRENT_USER() AS user");
-  return String(row?.user).replace(/^(.*)@(.*)$/, "'$1'@'$2'");
 }

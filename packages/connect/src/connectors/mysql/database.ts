@@ -1,18 +1,25 @@
 /** Queries to the server. Values come as texts, as the binlog has them. */
 import { type Connection, type ConnectionOptions, createConnection, type RowDataPacket } from "mysql2";
 import type { TableName } from "./binlog/statements.ts";
+import { canonicalGtids, emptyGtidSet } from "./gtids.ts";
 import type { BinlogPosition } from "./position.ts";
 import type { Row } from "./records/change-records.ts";
 import type { Column } from "./records/table-shape.ts";
-import type { Address } from "./settings.ts";
+import { type Address, type Flavor, productNames } from "./settings.ts";
 
 const connectMsMax = 10_000;
 
 /** A snapshot takes as long as it needs, and the connector stops reading while Kafka is unavailable. */
-export const sessionTimeouts = "max_statement_time = 0, net_write_timeout = 86400, wait_timeout = 2147483";
-/** The server's defaults could pad texts, cut results off, or end a snapshot while changes are read. */
-const session = `${sessionTimeouts}, time_zone = '+00:00', sql_mode = '', sql_select_limit = 18446744073709551615,
-  idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0, system_versioning_asof = DEFAULT`;
+export const sessionTimeouts = (flavor: Flavor): string =>
+  `${flavor === "mysql" ? "max_execution_time" : "max_statement_time"} = 0, net_write_timeout = 86400, wait_timeout = 2147483`;
+/** The server's defaults could pad texts, cut results off, hide a generated key, or end a snapshot while changes are read. */
+const session = "time_zone = '+00:00', sql_mode = '', sql_select_limit = 18446744073709551615";
+const ownSession: Readonly<Record<Flavor, string>> = {
+  mariadb: "idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0, system_versioning_asof = DEFAULT",
+  mysql: "autocommit = 1 /*!80030 , show_gipk_in_create_table_and_information_schema = ON */",
+};
+/** As in version comments. */
+const [oldestMysql, binaryLogStatusSince] = [80017, 80200];
 
 export function connectionOptions({ host, port, user, password, sslMode, ca }: Address): ConnectionOptions {
   const ssl = {
@@ -30,7 +37,7 @@ export function connectionOptions({ host, port, user, password, sslMode, ca }: A
   };
 }
 
-const binaryType = /^(?:bit|binary|varbinary|(?:tiny|medium|long)?blob)\b/;
+const binaryType = /^(?:bit|binary|varbinary|vector|(?:tiny|medium|long)?blob)\b/;
 /** The stream counts rows, whatever their size. */
 const waitingRowsMax = 16;
 const [tableDenied, columnDenied] = [1142, 1143];
@@ -38,26 +45,47 @@ const [tableDenied, columnDenied] = [1142, 1143];
 const missingCodes: ReadonlySet<unknown> = new Set([1102, 1103, 1109, 1146]);
 
 export class Database implements AsyncDisposable {
+  readonly flavor: Flavor;
+  /** Its `sslMode` is not `preferred`. */
+  readonly address: Address;
   readonly #connection: Connection;
+  #version = 0;
 
-  private constructor(connection: Connection) {
-    this.#connection = connection;
+  private constructor(address: Address, flavor: Flavor) {
+    this.flavor = flavor;
+    this.address = address;
+    this.#connection = createConnection(connectionOptions(address));
+    // Its end shows in the next query.
+    this.#connection.on("error", () => {});
   }
 
-  static async open(address: Address): Promise<Database> {
-    const connection = createConnection(connectionOptions(address));
-    // Its end shows in the next query.
-    connection.on("error", () => {});
-    const database = new Database(connection);
+  static async open(address: Address, flavor: Flavor): Promise<Database> {
+    if (address.sslMode === "preferred") {
+      const plain = (): Promise<Database> => Database.open({ ...address, sslMode: "disabled" }, flavor);
+      if (flavor === "mariadb") return plain();
+      return Database.open({ ...address, sslMode: "required" }, flavor).catch((error: { readonly code?: string }) =>
+        error.code === "HANDSHAKE_NO_SSL_SUPPORT" ? plain() : Promise.reject(error),
+      );
+    }
+    const database = new Database(address, flavor);
     try {
-      if (!(await database.variable("version")).includes("MariaDB"))
-        throw new Error("The server is not MariaDB, and MySQL is not supported.");
-      await database.query(`SET ${session}`);
+      await database.#checkVersion();
+      await database.query(`SET ${sessionTimeouts(flavor)}, ${session}, ${ownSession[flavor]}`);
     } catch (error) {
-      connection.destroy();
+      database.#connection.destroy();
       throw error;
     }
     return database;
+  }
+
+  async #checkVersion(): Promise<void> {
+    const version = await this.variable("version");
+    const actual = version.includes("MariaDB") ? "mariadb" : "mysql";
+    if (actual !== this.flavor)
+      throw new Error(`The server is ${productNames[actual]}, so it needs the connector ${actual}.`);
+    this.#version = version.split(".", 3).reduce((sum, part) => sum * 100 + Number.parseInt(part, 10), 0);
+    if (actual === "mysql" && this.#version < oldestMysql)
+      throw new Error(`The server is MySQL ${version}, but 8.0.17 or later is needed.`);
   }
 
   async query(sql: string, values: readonly string[] = []): Promise<readonly Row[]> {
@@ -70,16 +98,29 @@ export class Database implements AsyncDisposable {
     return String(row?.Value ?? "");
   }
 
-  /** Returns the position of the binlog that belongs to the snapshot. MariaDB knows it, so nothing is locked. */
-  async beginSnapshot(): Promise<BinlogPosition> {
-    await this.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-    await this.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-    const found = await this.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
-    const status = new Map(found.map((row) => [String(row.Variable_name).toLowerCase(), String(row.Value)]));
-    const file = status.get("binlog_snapshot_file") ?? "";
-    const pos = Number(status.get("binlog_snapshot_position"));
-    const [gtid] = await this.query("SELECT BINLOG_GTID_POS(?, ?) AS gtids", [file, String(pos)]);
-    return { file, pos, gtids: String(gtid?.gtids ?? "") };
+  /** As GRANT names it. */
+  async user(): Promise<string> {
+    const [row] = await this.query("SELECT CURRENT_USER() AS user");
+    return String(row?.user).replace(/^(.*)@(.*)$/, "'$1'@'$2'");
+  }
+
+  async missingLockMessage(): Promise<string> {
+    return `Without GTIDs, a snapshot needs a short lock to find its position. GRANT RELOAD, LOCK TABLES ON *.* TO ${await this.user()};`;
+  }
+
+  /** Only for MySQL. */
+  async binlogStatus(): Promise<Row> {
+    const [status] = await this.query(`SHOW ${this.#version < binaryLogStatusSince ? "MASTER" : "BINARY LOG"} STATUS`);
+    if (status === undefined) throw new Error("The server writes no binlog.");
+    return status;
+  }
+
+  /** Only for MySQL. While transactions commit, the file can have some that the GTIDs lack. */
+  async binlogEnd(): Promise<BinlogPosition> {
+    const hasGtids = (await this.variable("gtid_mode")) === "ON";
+    const { File: file, Position: pos, Executed_Gtid_Set: executed } = await this.binlogStatus();
+    const gtids = hasGtids ? canonicalGtids(String(executed)) || emptyGtidSet : "";
+    return { file: String(file), pos: Number(pos), gtids };
   }
 
   /** Whether the user may read all columns. In a transaction, the table cannot be altered from then on. */
@@ -129,4 +170,4 @@ function selected({ name, type: { text } }: Column): string {
 }
 
 const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
-const qualified = ({ database, table }: TableName): string => `${quoted(database)}.${quoted(table)}`;
+export const qualified = ({ database, table }: TableName): string => `${quoted(database)}.${quoted(table)}`;

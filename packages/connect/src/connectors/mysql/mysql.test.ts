@@ -4,7 +4,8 @@ import { test } from "node:test";
 import { printType } from "@samsa/values";
 import { typeOfSchema } from "../../connector/types.ts";
 import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
-import { initialPosition, offsetOf, positionOf, withGtid } from "./position.ts";
+import { withGtid } from "./gtids.ts";
+import { type BinlogIdentity, initialPosition, offsetOf, positionOf } from "./position.ts";
 import { columnCodec, type MysqlValueModes } from "./records/column-codec.ts";
 
 const debezium: MysqlValueModes = {
@@ -96,13 +97,14 @@ test("an unsigned BIGINT that overflows to a negative value is reported", () => 
 
 test("a Galera cluster with another UUID is detected as a different server; another node of the same cluster is not", async () => {
   const differences: string[] = [];
-  const check = (cluster: string, timestampMs: number, stored?: Parameters<typeof verifyBinlogIdentity>[2]) => {
+  const check = (cluster: string, timestampMs: number, stored?: BinlogIdentity) => {
     const database = {
+      flavor: "mariadb",
       query: async (sql: string) => [{ Value: sql.includes("wsrep") ? cluster : "binlog.000001" }],
       variable: async (name: string) => (name === "wsrep_on" ? "ON" : "1"),
     };
     const open = () => ({ next: async () => ({ event: { timestampMs } }), stop() {} });
-    return verifyBinlogIdentity(database as never, open as never, stored, (text) => differences.push(text));
+    return verifyBinlogIdentity(database as never, open as never, { identity: stored, gtids: "" }, (text) => differences.push(text));
   };
   const stored = await check("a1", 2, await check("a1", 1));
   assert.equal(differences.length, 0);

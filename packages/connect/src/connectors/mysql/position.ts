@@ -4,11 +4,12 @@
  * names, so it can continue behind a whole transaction, and the other way round.
  */
 import type { SourceOffset } from "../../connector/index.ts";
+import { canonicalGtids, emptyGtidSet } from "./gtids.ts";
 
 export interface BinlogPosition {
   readonly file: string;
   readonly pos: number;
-  /** The last transaction of each replication domain, such as `0-1-1234`. Empty if it is unknown. */
+  /** Empty if they are unknown. */
   readonly gtids: string;
 }
 
@@ -25,6 +26,8 @@ export interface BinlogIdentity {
   readonly createdMs: number;
   /** The UUID of a Galera cluster, which all its nodes share. */
   readonly cluster?: string | undefined;
+  /** MySQL's `server_uuid`. */
+  readonly uuid?: string;
 }
 
 export interface Position extends BinlogPosition {
@@ -33,6 +36,8 @@ export interface Position extends BinlogPosition {
   readonly rows: number;
   /** In Debezium's offsets: events of the next transaction, after which `rows` begins to count. */
   readonly events?: number | undefined;
+  /** `rows` as Debezium counts them. It is only written, because a replica can divide a transaction into other events. */
+  readonly forDebezium?: { readonly event: number; readonly row: number } | undefined;
   readonly prepared: readonly PreparedXaTransaction[];
   /** Debezium or an earlier version has read up to an earlier position. They write XA transactions at XA PREPARE. */
   readonly isTakenOver: boolean;
@@ -62,8 +67,8 @@ export function positionOf(offset: SourceOffset | undefined): StoredPosition | u
   const isInSnapshot = snapshot !== undefined && snapshot !== null && isRead !== true;
   const isForeign = offset.samsa_prepared === undefined;
   const position: Position = {
-    ...{ file, pos, gtids: typeof gtids === "string" ? gtids : "" },
-    ...(typeof event === "number" ? { rows: Number(row ?? 0), events: event } : { rows: Number(rows ?? 0) }),
+    ...{ file, pos, gtids: typeof gtids === "string" ? gtids || (isForeign ? "" : emptyGtidSet) : "" },
+    ...(typeof event === "number" && rows === undefined ? { rows: Number(row ?? 0), events: event } : { rows: Number(rows ?? 0) }),
     ...(typeof offset.samsa_binlog === "string" ? { identity: JSON.parse(offset.samsa_binlog) as BinlogIdentity } : {}),
     prepared: listIn(offset.samsa_prepared),
     isTakenOver: isForeign ? !isInSnapshot : offset.samsa_taken_over === true,
@@ -82,10 +87,10 @@ export function offsetOf(position: Position, timestampMs: number): SourceOffset 
   const { file, pos, gtids, rows, events, prepared, isTakenOver, unfinished, begun, identity } = position;
   const snapshot = { snapshot: "INITIAL", snapshot_completed: false };
   const tables = { samsa_unfinished: JSON.stringify(unfinished), samsa_begun: JSON.stringify(begun) };
-  const within = events === undefined ? { samsa_rows: rows } : { event: events, row: rows };
+  const within = events === undefined ? { samsa_rows: rows, ...position.forDebezium } : { event: events, row: rows };
   return {
     ...{ transaction_id: null, ts_sec: Math.floor(timestampMs / 1000), file, pos },
-    ...(gtids === "" ? {} : { gtids }),
+    ...(gtids === "" ? {} : { gtids: gtids === emptyGtidSet ? "" : gtids }),
     ...(rows === 0 && events === undefined ? {} : within),
     samsa_prepared: JSON.stringify(prepared),
     ...(identity === undefined ? {} : { samsa_binlog: JSON.stringify(identity) }),
@@ -94,28 +99,10 @@ export function offsetOf(position: Position, timestampMs: number): SourceOffset 
   };
 }
 
-const domainOf = (gtid: string): string => gtid.slice(0, gtid.indexOf("-"));
-const gtidsIn = (gtids: string): string[] => gtids.split(",").filter((each) => each !== "");
-
-/** The position behind one more transaction. */
-export function withGtid(gtids: string, gtid: string): string {
-  const others = gtidsIn(gtids).filter((each) => domainOf(each) !== domainOf(gtid));
-  return [...others, gtid].toSorted((a, b) => Number(domainOf(a)) - Number(domainOf(b))).join(",");
-}
-
 /** Whether the positions are behind the same transactions, on whichever servers. */
 export function isSamePosition(a: BinlogPosition, b: BinlogPosition): boolean {
-  if (a.gtids === "" && b.gtids === "") return a.file === b.file && a.pos === b.pos;
-  return gtidsIn(a.gtids).toSorted().join() === gtidsIn(b.gtids).toSorted().join();
-}
-
-/** Whether `a` is behind a transaction that `b` is not. */
-export function isAhead(a: BinlogPosition, b: BinlogPosition): boolean {
-  const split = (gtid: string): [string, bigint] => [gtid.replace(/-\d+$/, ""), BigInt(gtid.replace(/.*-/, ""))];
-  const last = new Map(gtidsIn(b.gtids).map(split));
-  return gtidsIn(a.gtids)
-    .map(split)
-    .some(([origin, sequence]) => sequence > (last.get(origin) ?? sequence));
+  if (a.gtids === "" || b.gtids === "") return a.file === b.file && a.pos === b.pos;
+  return canonicalGtids(a.gtids) === canonicalGtids(b.gtids);
 }
 
 export const fileNumber = (file: string): number => Number(file.slice(file.lastIndexOf(".") + 1));

@@ -1,4 +1,4 @@
-/** The connector's settings. Names and meanings are those of Debezium's connector for MariaDB. */
+/** The connector's settings. Names and meanings are those of Debezium's connectors for MySQL and MariaDB. */
 import type { SettingRules, Settings } from "../../connector/index.ts";
 import {
   columnPropagateSourceType,
@@ -14,10 +14,14 @@ import { tableNameMatcher } from "../debezium/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
 import type { TableName } from "./binlog/statements.ts";
 
+export type Flavor = "mariadb" | "mysql";
+
+export const productNames: Readonly<Record<Flavor, string>> = { mariadb: "MariaDB", mysql: "MySQL" };
+
 /** MySQL's names, and those of MariaDB's JDBC driver. */
 const sslModes: ReadonlyMap<string, Address["sslMode"]> = new Map([
   ["disabled", "disabled"],
-  ["preferred", "disabled"],
+  ["preferred", "preferred"],
   ["required", "required"],
   ["verify_ca", "verify_ca"],
   ["verify_identity", "verify_identity"],
@@ -35,7 +39,7 @@ export const settingDefinitions = {
     optional: true,
     importance: "high",
     group: "Connection",
-    doc: "The database, as mariadb://user:password@host:port/database. It replaces the settings database.*, and only this database is read.",
+    doc: "The database, as mysql://user:password@host:port/database, or with mariadb://. It replaces the settings database.*, and only this database is read.",
   },
   "database.hostname": databaseHostname,
   "database.port": { type: "int", default: 3306, importance: "high", group: "Connection", doc: "Port of the server." },
@@ -44,7 +48,7 @@ export const settingDefinitions = {
     optional: true,
     importance: "high",
     group: "Connection",
-    doc: "Name of the user, who needs SELECT and REPLICATION SLAVE.",
+    doc: "Name of the user, who needs SELECT and REPLICATION SLAVE; on MySQL also REPLICATION CLIENT and RELOAD.",
   },
   "database.password": databasePassword,
   "database.server.id": {
@@ -61,7 +65,7 @@ export const settingDefinitions = {
     default: "preferred",
     values: [...sslModes.keys()],
     group: "Connection",
-    doc: "Whether the connection is encrypted: disabled does not encrypt, required trusts any certificate. preferred is verify_ca if a CA is given, and otherwise disabled.",
+    doc: "Whether the connection is encrypted: disabled does not encrypt, required trusts any certificate. preferred is verify_ca if a CA is given. Otherwise it is required for a MySQL server that has TLS, and disabled for others.",
   },
   "database.ssl.truststore.certificates": trustedCertificates,
   "topic.prefix": {
@@ -88,6 +92,12 @@ export const settingDefinitions = {
     doc: "Columns for the key instead of the primary key, as database.table:column,column;database.table:column.",
   },
   "snapshot.mode": snapshotMode,
+  "snapshot.locking.mode": {
+    type: "string",
+    default: "minimal",
+    group: "Replication",
+    doc: "With none, MySQL's writers do not wait while a snapshot begins, and some changes can repeat its rows. All other values mean minimal. MariaDB needs no lock.",
+  },
   "snapshot.on.alter": {
     type: "boolean",
     default: false,
@@ -139,10 +149,11 @@ const ignored = [
   ...["schema.history.internal*", "heartbeat.*", "topic.heartbeat.prefix", "poll.interval.ms", "max.queue.*"],
   ...["connect.*", "connection.adapter", "database.jdbc.*", "database.protocol", "database.query.timeout.ms"],
   ...["errors.max.retries", "retriable.restart.connector.wait.ms", "event.processing.failure.handling.mode"],
-  ...["inconsistent.schema.handling.mode", "gtid.source.*", "snapshot.locking.mode", "snapshot.lock.timeout.ms"],
+  ...["inconsistent.schema.handling.mode", "gtid.source.*", "snapshot.lock.timeout.ms"],
   ...["snapshot.max.threads", "snapshot.delay.ms", "snapshot.fetch.size", "min.row.count.to.stream.results"],
   ...["schema.name.adjustment.mode", "signal.enabled.channels", "notification.enabled.channels", "custom.metric.tags"],
   ...["enable.time.adjuster", "use.nongraceful.disconnect", "binlog.buffer.size", "executor.shutdown.timeout.ms"],
+  ...["database.allowPublicKeyRetrieval", "database.connectionTimeZone", "database.serverTimezone"],
 ];
 
 const noClasses = "Java classes cannot be loaded.";
@@ -173,7 +184,7 @@ export interface Address {
   readonly password: string | undefined;
   /** The only database that is read; undefined for all that the lists include. */
   readonly database: string | undefined;
-  readonly sslMode: "disabled" | "required" | "verify_ca" | "verify_identity";
+  readonly sslMode: "disabled" | "preferred" | "required" | "verify_ca" | "verify_identity";
   /** As PEM; undefined for the public CAs. */
   readonly ca: string | undefined;
 }
@@ -183,7 +194,7 @@ export function addressOf(config: MysqlSettings): Address {
   if (config.url !== undefined) {
     const url = URL.parse(config.url);
     if (url === null || !/^(?:mariadb|mysql):$/.test(url.protocol))
-      throw new Error("url must have the form mariadb://user:password@host:port/database");
+      throw new Error("url must have the form mysql://user:password@host:port/database, or begin with mariadb://");
     const decoded = (part: string): string | undefined => (part === "" ? undefined : decodeURIComponent(part));
     return {
       host: decoded(url.hostname) ?? "localhost",

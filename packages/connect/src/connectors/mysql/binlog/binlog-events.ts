@@ -7,7 +7,8 @@ import type {
   TableMapEvent,
 } from "@vlasky/zongji";
 import type { Row } from "../records/change-records.ts";
-import { parseStatement, type Statement } from "./statements.ts";
+import type { Flavor } from "../settings.ts";
+import { parseStatement, type Statement, type TableName } from "./statements.ts";
 import { type BinlogTable, type CharacterSets, TableMap } from "./table-map.ts";
 
 export interface ChangedRow {
@@ -15,12 +16,20 @@ export interface ChangedRow {
   readonly after: Row | null;
 }
 
+/** Where a transaction of MySQL was executed. */
+export interface TransactionWriter {
+  readonly serverId: number;
+  readonly threadId: number | null;
+}
+
 type Content =
   | { readonly type: "harmless" | "commit" | "prepare" }
   | { readonly type: "unknown"; readonly code: number }
   | { readonly type: "rotate"; readonly file: string; readonly pos: number }
   /** `isStandalone`: one statement follows, without a commit. `xid`: the id of an XA transaction. */
-  | { readonly type: "begin"; readonly gtid: string; readonly isStandalone: boolean; readonly xid: string | undefined }
+  | { readonly type: "begin"; readonly gtid: string; readonly isStandalone: boolean; readonly xid: string | undefined; readonly writer?: TransactionWriter }
+  /** `problem` continues "Rows of TABLE". */
+  | { readonly type: "undecodable"; readonly table: TableName; readonly problem: string }
   | { readonly type: "statement"; readonly statement: Statement }
   /** `isPartial`: the rows lack columns, because binlog_row_image was not FULL. */
   | {
@@ -45,6 +54,9 @@ const [query, rotate, format, xid, executeLoad, tableMap, xaPrepare, gtid] = [2,
 const compressedQuery = 165;
 /** In versions 1 and 2, plain and compressed. */
 const [insertCodes, updateCodes, deleteCodes] = [0, 1, 2].map((kind) => [23, 30, 166, 169].map((code) => code + kind));
+const rowsCodes: ReadonlySet<number | undefined> = new Set([insertCodes, updateCodes, deleteCodes].flat());
+
+export const isRowsCode = (code: number): boolean => rowsCodes.has(code);
 
 interface RowsEvent {
   readonly tableId: number;
@@ -56,10 +68,12 @@ interface RowsEvent {
 
 export class EventDecoder {
   readonly #characterSets: CharacterSets;
+  readonly #flavor: Flavor;
   /** By the ids of the tables. */
   readonly #maps = new Map<number, TableMap>();
 
-  constructor(characterSets: CharacterSets) {
+  constructor(characterSets: CharacterSets, flavor: Flavor) {
+    this.#flavor = flavor;
     this.#characterSets = characterSets;
   }
 
@@ -93,7 +107,7 @@ export class EventDecoder {
         this.#learn(event as TableMapEvent, body);
         return { type: "harmless" };
       default:
-        if ([insertCodes, updateCodes, deleteCodes].some((codes) => codes?.includes(code)))
+        if (isRowsCode(code))
           return this.#rowsOf(code, event as unknown as RowsEvent);
         return harmlessCodes.has(code) ? { type: "harmless" } : { type: "unknown", code };
     }
@@ -102,7 +116,7 @@ export class EventDecoder {
   #learn(event: TableMapEvent, body: Buffer): void {
     const known = this.#maps.get(event.tableId);
     if (known?.body.equals(body) === true) known.prepare(event);
-    else this.#maps.set(event.tableId, new TableMap(event, body, this.#characterSets));
+    else this.#maps.set(event.tableId, new TableMap(event, body, this.#characterSets, this.#flavor));
   }
 
   #rowsOf(code: number, event: RowsEvent): Content {

@@ -4,18 +4,29 @@
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import type { Database } from "../database.ts";
+import { hasMoreGtids, serversOf } from "../gtids.ts";
 import { type BinlogIdentity, fileNumber, resetOffsetsHint } from "../position.ts";
 import type { BinlogStreamOpener } from "./event-groups.ts";
 
 const firstEventPos = 4;
 
+const replacedMessage = (reset: string): string =>
+  `The binlog is not the one that was read before: the server was recreated, or ${reset} has deleted it. ${resetOffsetsHint}`;
+
+interface ReadBinlog {
+  readonly identity?: BinlogIdentity | undefined;
+  readonly gtids: string;
+}
+
 /** Returns the identity of the server's binlog. Throws if it has replaced the stored one. */
 export async function verifyBinlogIdentity(
   database: Database,
   open: BinlogStreamOpener,
-  stored: BinlogIdentity | undefined,
+  read: ReadBinlog,
   addDifference: (text: string) => void,
 ): Promise<BinlogIdentity> {
+  if (database.flavor === "mysql") return verifyOnMysql(database, open, read);
+  const stored = read.identity;
   const [status] = await database.query("SHOW STATUS LIKE 'binlog_snapshot_file'");
   const file = String(status?.Value);
   const serverId = Number(await database.variable("server_id"));
@@ -30,9 +41,34 @@ export async function verifyBinlogIdentity(
   // A replica has its own files, and its GTIDs name the server that wrote them.
   if (stored?.serverId !== serverId || !(await isReplaced(open, stored, current))) return current;
   if (await continuesGtids(database, file)) return current;
-  throw new ConfigurationRefused(
-    `The binlog is not the one that was read before: the server was recreated, or RESET MASTER has deleted it. ${resetOffsetsHint}`,
-  );
+  throw new ConfigurationRefused(replacedMessage("RESET MASTER"));
+}
+
+/** MySQL sends its whole binlog to a replica whose GTIDs it does not know. */
+async function verifyOnMysql(
+  database: Database,
+  open: BinlogStreamOpener,
+  { identity: stored, gtids }: ReadBinlog,
+): Promise<BinlogIdentity> {
+  const { file, gtids: executed } = await database.binlogEnd();
+  const uuid = await database.variable("server_uuid");
+  const serverId = Number(await database.variable("server_id"));
+  const current = { serverId, uuid, file, createdMs: await createdMsOf(open, file) };
+  const isOtherServer = stored !== undefined && stored.uuid !== uuid;
+  if (isOtherServer && gtids === "")
+    throw new ConfigurationRefused(
+      `The server ${uuid} has replaced ${stored.uuid}. Without GTIDs, a position is only valid on its own server. ${resetOffsetsHint}`,
+    );
+  const writers = serversOf(gtids);
+  const isUnrelated = writers.length > 0 && !serversOf(executed).some((each) => writers.includes(each));
+  if (isUnrelated || (stored?.uuid === uuid && (await isReplaced(open, stored, current))))
+    throw new ConfigurationRefused(replacedMessage("RESET BINARY LOGS or RESET MASTER"));
+  // A replica can catch up, so this is retried.
+  if (hasMoreGtids(gtids, executed))
+    throw new Error(
+      `The server has the transactions ${executed}, but ${gtids} are already read. If it has lost the others, the topics differ from its tables. ${resetOffsetsHint}`,
+    );
+  return current;
 }
 
 async function isReplaced(open: BinlogStreamOpener, stored: BinlogIdentity, current: BinlogIdentity): Promise<boolean> {

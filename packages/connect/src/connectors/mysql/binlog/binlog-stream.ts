@@ -4,10 +4,13 @@ import { messageWithCauses } from "../../../connect-error.ts";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { valueBytes } from "../../../connector/value-bytes.ts";
 import { connectionOptions, sessionTimeouts } from "../database.ts";
+import { emptyGtidSet } from "../gtids.ts";
 import { type BinlogPosition, resetOffsetsHint } from "../position.ts";
-import type { Address } from "../settings.ts";
+import type { Address, Flavor } from "../settings.ts";
 import { type BinlogEvent, EventDecoder } from "./binlog-events.ts";
+import { bodyAt, codeAt, MysqlEventDecoder, payloadCode } from "./mysql-events.ts";
 import type { CharacterSets } from "./table-map.ts";
+import { payloadPackets } from "./transaction-payload.ts";
 
 export interface EventWithSize {
   readonly event: BinlogEvent;
@@ -23,6 +26,7 @@ export interface EventStream {
 
 export interface StreamOptions {
   readonly address: Address;
+  readonly flavor: Flavor;
   readonly serverId: number;
   readonly characterSets: CharacterSets;
   readonly signal: AbortSignal;
@@ -31,17 +35,24 @@ export interface StreamOptions {
 const waitingBytesMax = 4 * 1024 * 1024;
 /** The least that an event counts. */
 const eventBytes = 256;
-/** A packet has a status byte, and then the event's header. */
-const [codeAt, bodyAt] = [5, 20];
+/** An idle server sends an event every second, so that the reader does not wait for longer. */
+const heartbeats = "@master_heartbeat_period = 1000000000, @source_heartbeat_period = 1000000000";
 
 interface Packet {
   readonly buffer: Buffer;
   readonly offset: number;
+  readonly end: number;
+}
+
+/** The library's command, which decodes a packet and emits its event. */
+interface DumpCommand {
+  binlogData(packet: Packet & Record<"isEOF" | "isError", () => boolean>, connection: unknown): void;
 }
 
 /** The part of mysql2's connection that is used. */
 interface Connection {
   readonly _paused: boolean;
+  readonly _command: DumpCommand;
   handlePacket(packet: Packet | undefined): void;
   query(sql: string, done: (error: unknown) => void): void;
   pause(): void;
@@ -50,87 +61,145 @@ interface Connection {
 
 /** The server's codes for a position that is not in its binlog, and for a file that is not there. */
 const lostPosition =
-  /ER_MASTER_FATAL_ERROR_READING_BINLOG|Could not find|purged|not in the (?:master|source)'s binlog/i;
+  /ER_MASTER_FATAL_ERROR_READING_BINLOG|Could not find|purged|not in the (?:master|source)'s binlog|has more GTIDs|position > file size|bogus data|anonymous transaction/i;
 
 export class BinlogStream implements EventStream {
   readonly #zongji: ZongJi;
+  readonly #options: StreamOptions;
   readonly #decoder: EventDecoder;
-  readonly #signal: AbortSignal;
+  #mysql: MysqlEventDecoder | undefined;
   readonly #waiting: EventWithSize[] = [];
   #waitingBytes = 0;
   /** The packet that the library is decoding. Its events have neither their code nor their bytes. */
   #packet: Buffer = Buffer.alloc(0);
+  #isDecoding = false;
+  /** The rest of a compressed transaction. The connection is paused until its end. */
+  #payload: { readonly packets: AsyncIterator<Buffer, void>; readonly command: DumpCommand } | undefined;
   #failure: { readonly error: unknown } | undefined;
   #isPaused = false;
   #wake = (): void => {};
   readonly #onAbort = (): void => this.#wake();
 
   /** Starts at `gtids` if there are any. */
-  constructor({ file, pos, gtids }: BinlogPosition, { address, serverId, characterSets, signal }: StreamOptions) {
-    this.#decoder = new EventDecoder(characterSets);
-    this.#signal = signal;
+  constructor({ file, pos, gtids }: BinlogPosition, options: StreamOptions) {
+    const { address, serverId, characterSets, flavor, signal } = options;
+    this.#options = options;
+    this.#decoder = new EventDecoder(characterSets, flavor);
     signal.addEventListener("abort", this.#onAbort);
     this.#zongji = new ZongJi(connectionOptions(address) as never);
     this.#zongji.on("ready", () => this.#prepare());
     this.#zongji.on("binlog", (event: LibraryEvent) => this.#receive(event));
-    this.#zongji.on("error", (error: unknown) => this.#fail(error));
-    this.#zongji.start({ ...(gtids === "" ? { filename: file, position: pos } : { gtidSet: gtids }), serverId });
+    this.#zongji.on("error", (error: unknown) => this.#fail(this.#isDecoding ? undecodable(error) : error));
+    const gtidSet = gtids === emptyGtidSet ? "" : gtids;
+    this.#zongji.start({ ...(gtids === "" ? { filename: file, position: pos } : { gtidSet }), serverId });
   }
 
   async next(): Promise<EventWithSize> {
     for (;;) {
-      this.#signal.throwIfAborted();
+      this.#options.signal.throwIfAborted();
       const next = this.#waiting.shift();
       this.#waitingBytes -= next?.bytes ?? 0;
-      if (this.#isPaused && this.#waitingBytes < waitingBytesMax / 2) {
+      if (this.#isPaused && this.#payload === undefined && this.#waitingBytes < waitingBytesMax / 2) {
         this.#isPaused = false;
         this.#connection?.resume();
       }
       if (next !== undefined) return next;
+      if (this.#waiting.length > 0) continue;
       if (this.#failure !== undefined) throw readable(this.#failure.error);
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
+      if (this.#payload !== undefined) await this.#decompress();
+      else
+        await new Promise<void>((resolve) => {
+          this.#wake = resolve;
+        });
     }
   }
 
   get hasWaiting(): boolean {
-    return this.#waiting.length > 0;
+    return this.#waiting.length > 0 || this.#payload !== undefined;
   }
 
   stop(): void {
-    this.#signal.removeEventListener("abort", this.#onAbort);
+    this.#options.signal.removeEventListener("abort", this.#onAbort);
+    void this.#payload?.packets.return?.();
     this.#zongji.stop();
+  }
+
+  get #checksumBytes(): number {
+    return (this.#zongji as unknown as { readonly useChecksum: boolean }).useChecksum ? 4 : 0;
   }
 
   #prepare(): void {
     const connection = this.#connection;
     if (!connection) return;
-    connection.query(`SET ${sessionTimeouts}`, (error) => error && this.#fail(error));
+    const { flavor, characterSets } = this.#options;
+    if (flavor === "mysql") this.#mysql = new MysqlEventDecoder(characterSets, this.#checksumBytes);
+    connection.query(`SET ${sessionTimeouts(flavor)}, ${heartbeats}`, (error) => error && this.#fail(error));
     const handlePacket = connection.handlePacket.bind(connection);
     connection.handlePacket = (packet) => {
-      if (packet && !connection._paused) this.#packet = packet.buffer.subarray(packet.offset);
-      handlePacket(packet);
+      const isEvent = packet && packet.buffer[packet.offset] === 0 && packet.end - packet.offset >= bodyAt;
+      if (!isEvent || connection._paused) return handlePacket(packet);
+      this.#decode(packet.buffer.subarray(packet.offset, packet.end), () => handlePacket(packet));
     };
+  }
+
+  /** `toLibrary` makes the library decode the packet, and call `#receive`. */
+  #decode(packet: Buffer, toLibrary: () => void): void {
+    try {
+      this.#packet = this.#mysql?.mask(packet) ?? packet;
+    } catch (error) {
+      this.#fail(undecodable(error));
+    }
+    // With MariaDB, the library can also query the catalog, and such a failure is retried.
+    this.#isDecoding = this.#mysql !== undefined;
+    toLibrary();
+    this.#isDecoding = false;
+  }
+
+  /** Decodes the next events of the compressed transaction, as many as may wait. */
+  async #decompress(): Promise<void> {
+    try {
+      while (this.#payload !== undefined && this.#waitingBytes < waitingBytesMax && this.#failure === undefined) {
+        const { packets, command } = this.#payload;
+        const { value: buffer } = await packets.next();
+        if (buffer === undefined) {
+          this.#payload = undefined;
+          return;
+        }
+        const packet = { buffer, offset: 0, end: buffer.length, isEOF: () => false, isError: () => false };
+        this.#decode(buffer, () => command.binlogData(packet, this.#connection));
+      }
+    } catch (error) {
+      this.#fail(undecodable(error));
+    }
   }
 
   #receive(decoded: LibraryEvent): void {
     // The library continues behind an event that it cannot decode. Its transaction must not be committed without it.
     if (this.#failure !== undefined) return;
     try {
-      const body = this.#packet.subarray(bodyAt, bodyAt + decoded.size);
-      const event = this.#decoder.decode(this.#packet.readUInt8(codeAt), decoded, body);
-      const bytes = eventBytes + (event.type === "rows" ? valueBytes(event.changes) : 0);
-      this.#waiting.push({ event, bytes });
-      this.#waitingBytes += bytes;
+      for (const event of this.#eventsOf(decoded)) {
+        const bytes = eventBytes + (event.type === "rows" ? valueBytes(event.changes) : 0);
+        this.#waiting.push({ event, bytes });
+        this.#waitingBytes += bytes;
+      }
     } catch (error) {
-      this.#fail(error);
+      this.#fail(undecodable(error));
     }
-    if (this.#waitingBytes >= waitingBytesMax && !this.#isPaused) {
+    if ((this.#waitingBytes >= waitingBytesMax || this.#payload !== undefined) && !this.#isPaused) {
       this.#isPaused = true;
       this.#connection?.pause();
     }
     this.#wake();
+  }
+
+  #eventsOf(decoded: LibraryEvent): readonly BinlogEvent[] {
+    const code = this.#packet.readUInt8(codeAt);
+    if (this.#mysql !== undefined && code !== payloadCode) return this.#mysql.decode(this.#packet, decoded);
+    const body = this.#packet.subarray(bodyAt, bodyAt + decoded.size);
+    const command = this.#connection?._command;
+    if (this.#mysql === undefined || command === undefined) return [this.#decoder.decode(code, decoded, body)];
+    this.#payload = { packets: payloadPackets(body, decoded.nextPosition, this.#checksumBytes), command };
+    return [];
   }
 
   #fail(error: unknown): void {
@@ -143,7 +212,11 @@ export class BinlogStream implements EventStream {
   }
 }
 
+const undecodable = (error: unknown): ConfigurationRefused =>
+  new ConfigurationRefused(`An event of the binlog cannot be decoded: ${messageWithCauses(error)} ${resetOffsetsHint}`);
+
 function readable(error: unknown): unknown {
+  if (ConfigurationRefused.is(error)) return error;
   const reason = messageWithCauses(error);
   if (!lostPosition.test(reason)) return error;
   return new ConfigurationRefused(

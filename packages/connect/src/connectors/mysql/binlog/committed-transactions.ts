@@ -12,11 +12,15 @@ import {
   type PreparedXaTransaction,
   resetOffsetsHint,
 } from "../position.ts";
+import type { TransactionWriter } from "./binlog-events.ts";
 import { type BinlogStreamOpener, type EventGroup, EventGroups, type GroupEvent } from "./event-groups.ts";
 
 export interface TransactionEvent extends GroupEvent {
   readonly gtid: string;
+  readonly writer: TransactionWriter | undefined;
   readonly file: string;
+  /** The event belongs to an XA PREPARE, earlier in the binlog than the position. */
+  readonly isPrepared: boolean;
   /** The event was rolled back. */
   readonly isUndone: boolean;
 }
@@ -116,12 +120,13 @@ export class CommittedTransactions {
   }
 
   async *#eventsOf(group: EventGroup): AsyncGenerator<TransactionEvent, void, undefined> {
-    const { gtid, start, undone } = group;
+    const { gtid, writer, start, undone } = group;
+    const isPrepared = group.outcome === "prepare";
     let range = 0;
     for await (const each of group.events ?? this.#groups.reread(group)) {
       while ((undone[range]?.[1] ?? each.number) < each.number) range++;
       const isUndone = (undone[range]?.[0] ?? Number.POSITIVE_INFINITY) <= each.number;
-      yield { ...each, gtid, file: start.file, isUndone };
+      yield { ...each, gtid, writer, file: start.file, isPrepared, isUndone };
     }
   }
 }

@@ -5,8 +5,9 @@
  * is read twice.
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { type BinlogPosition, isAtOrAfter, resetOffsetsHint, withGtid } from "../position.ts";
-import type { BinlogEvent } from "./binlog-events.ts";
+import { withGtid } from "../gtids.ts";
+import { type BinlogPosition, isAtOrAfter, resetOffsetsHint } from "../position.ts";
+import type { BinlogEvent, TransactionWriter } from "./binlog-events.ts";
 import type { EventStream } from "./binlog-stream.ts";
 
 export type BinlogStreamOpener = (from: BinlogPosition) => EventStream;
@@ -20,7 +21,9 @@ export interface GroupEvent {
 }
 
 export interface EventGroup {
+  /** Empty for an anonymous transaction of MySQL. */
   readonly gtid: string;
+  readonly writer: TransactionWriter | undefined;
   readonly xid: string | undefined;
   readonly start: BinlogPosition;
   readonly outcome: Outcome;
@@ -52,7 +55,8 @@ export class EventGroups {
   }
 
   get hasWaiting(): boolean {
-    return this.#stream?.hasWaiting === true;
+    this.#stream ??= this.#open(this.#position);
+    return this.#stream.hasWaiting;
   }
 
   /** Returns undefined after an event between groups. */
@@ -134,7 +138,7 @@ export class EventGroups {
       if (statement?.type === "rollback") undo(0, number);
       outcome = outcomeOf(event) ?? outcome;
     }
-    return { gtid: begin.gtid, xid: begin.xid, start, outcome, undone, events, bytes };
+    return { gtid: begin.gtid, writer: begin.writer, xid: begin.xid, start, outcome, undone, events, bytes };
   }
 
   /** Moves the position behind the group at its end. */

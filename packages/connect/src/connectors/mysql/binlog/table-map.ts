@@ -7,6 +7,8 @@
 import type { TableMapEvent } from "@vlasky/zongji";
 import type { Row } from "../records/change-records.ts";
 import type { Column } from "../records/table-shape.ts";
+import type { Flavor } from "../settings.ts";
+import { BodyReader } from "./body-reader.ts";
 import type { TableName } from "./statements.ts";
 
 export interface CharacterSet {
@@ -24,10 +26,15 @@ export interface BinlogTable extends TableName {
   readonly columns: readonly Column[] | undefined;
 }
 
-const [enumType, setType, geometryType] = [247, 248, 255];
+export const [vectorType, blobType] = [242, 252];
+const [jsonType, enumType, setType, geometryType] = [245, 247, 248, 255];
 /** Compressed, variable and fixed strings, and blobs. Unlike MySQL, MariaDB counts geometry, too. */
-const characterTypes: ReadonlySet<number> = new Set([15, 140, 141, 249, 250, 251, 252, 253, 254, geometryType]);
-const [defaultCharset, columnCharset, enumDefaultCharset, enumColumnCharset] = [2, 3, 10, 11];
+const stringTypes = [15, 140, 141, 249, 250, 251, blobType, 253, 254];
+const characterTypes: Readonly<Record<Flavor, ReadonlySet<number>>> = {
+  mariadb: new Set([...stringTypes, geometryType]),
+  mysql: new Set(stringTypes),
+};
+const [defaultCharset, columnCharset, columnNames, enumDefaultCharset, enumColumnCharset] = [2, 3, 4, 10, 11];
 const tableIdAndFlagsBytes = 8;
 
 type Correction = (value: unknown) => unknown;
@@ -38,10 +45,13 @@ export class TableMap {
   readonly body: Buffer;
   readonly #collations: readonly (number | undefined)[];
   readonly #byteColumns: readonly number[];
+  /** The library's text of binary JSON differs from the server's, so the bytes are kept. */
+  readonly #jsonColumns: readonly number[];
   readonly #corrections: readonly (readonly [string, Correction])[];
 
-  constructor(event: TableMapEvent, body: Buffer, characterSets: CharacterSets) {
-    const { nullable, collations } = readMetadata(body, event.columnTypes);
+  constructor(event: TableMapEvent, body: Buffer, characterSets: CharacterSets, flavor: Flavor) {
+    const { nullable, types, fields } = readTableMapHead(body);
+    const collations = collationsOf(fields, event.columnTypes, flavor);
     const sets = collations.map((id) => {
       if (id !== undefined && !characterSets.has(id)) throw new Error(`The binlog has the unknown collation ${id}.`);
       return id === undefined ? undefined : characterSets.get(id);
@@ -50,8 +60,9 @@ export class TableMap {
     this.body = Buffer.from(body);
     this.#collations = sets.map((set) => set?.firstCollation);
     this.#byteColumns = characters.flatMap((each, at) => (each === undefined ? [] : [at]));
+    this.#jsonColumns = [...types.keys()].filter((at) => flavor === "mysql" && types[at] === jsonType);
     this.prepare(event);
-    const columns = event.hasSelfDescribingMetadata() ? columnsOf(event, nullable) : undefined;
+    const columns = event.hasSelfDescribingMetadata() ? columnsOf(event, types, nullable) : undefined;
     this.table = { database: event.schemaName, table: event.tableName, columns };
     this.#corrections = (columns ?? []).flatMap(({ name, type }, at) => {
       const correction = correctionOf(type.text, characters[at]);
@@ -68,6 +79,7 @@ export class TableMap {
     if (!event.hasAmbiguousTemporalColumns()) Object.assign(stored, { columnSchemas: event.buildColumnSchemas() });
     event.updateColumnInfo();
     for (const at of this.#byteColumns) Object.assign(stored.columns?.[at] ?? {}, { charset: "binary" });
+    for (const at of this.#jsonColumns) Object.assign(stored.columns?.[at] ?? {}, { type: blobType, charset: null });
   }
 
   /** Changes the values of a decoded row to those that a query returns. */
@@ -79,15 +91,15 @@ export class TableMap {
 
 const isLabel = (type: number | undefined): boolean => type === enumType || type === setType;
 
-function columnsOf(event: TableMapEvent, nullable: readonly boolean[]): Column[] {
+function columnsOf(event: TableMapEvent, types: Buffer, nullable: Buffer): Column[] {
   const stored = event.tableMap[event.tableId]?.columnSchemas;
   return event.buildColumnSchemas().map(({ COLUMN_NAME: name, COLUMN_TYPE: text, ENUM_VALUES, SET_VALUES }, at) => ({
     name,
     type: {
-      text: /^(?:date)?time/.test(text) ? (stored?.[at]?.COLUMN_TYPE ?? text) : text,
+      text: types[at] === vectorType ? "vector" : /^(?:date)?time/.test(text) ? (stored?.[at]?.COLUMN_TYPE ?? text) : text,
       labels: ENUM_VALUES ?? SET_VALUES ?? [],
     },
-    isNullable: nullable[at] ?? true,
+    isNullable: (nullable.readUInt8(at >> 3) & (1 << (at % 8))) !== 0,
     keyPosition: event.primaryKey?.indexOf(at) ?? -1,
   }));
 }
@@ -110,41 +122,47 @@ function carried(time: string): string {
   return `-${parts.map((part) => String(part).padStart(2, "0")).join(":")}:00${fraction}`;
 }
 
-function readMetadata(
-  body: Buffer,
-  types: readonly number[],
-): { readonly nullable: readonly boolean[]; readonly collations: readonly (number | undefined)[] } {
-  let at = tableIdAndFlagsBytes;
-  const skip = (bytes: number): number => {
-    at += bytes;
-    return at - bytes;
-  };
-  const number = (): number => {
-    const first = body.readUInt8(skip(1));
-    const bytes = first === 252 ? 2 : 3;
-    return first < 251 ? first : body.readUIntLE(skip(bytes), bytes);
-  };
-  // The names of the database and the table end with a zero. The types and their parameters follow.
-  for (let name = 0; name < 2; name++) skip(body.readUInt8(skip(1)) + 1);
-  for (let list = 0; list < 2; list++) skip(number());
-  const bitmap = skip(Math.ceil(types.length / 8));
-  const nullable = types.map((_, column) => (body.readUInt8(bitmap + (column >> 3)) & (1 << (column % 8))) !== 0);
+interface TableMapHead {
+  readonly table: TableName;
+  /** A part of the body, with a byte for each column. */
+  readonly types: Buffer;
+  /** A bit for each column. */
+  readonly nullable: Buffer;
+  /** The optional metadata, by their codes. */
+  readonly fields: ReadonlyMap<number, Buffer>;
+  readonly hasColumnNames: boolean;
+}
+
+export function readTableMapHead(body: Buffer): TableMapHead {
+  const reader = new BodyReader(body, tableIdAndFlagsBytes);
+  // The names end with a zero.
+  const name = (): string => reader.bytes(reader.byte() + 1).toString().slice(0, -1);
+  const table = { database: name(), table: name() };
+  const types = reader.bytes(reader.number());
+  // The parameters of the types.
+  reader.bytes(reader.number());
+  const nullable = reader.bytes(Math.ceil(types.length / 8));
+  const fields = new Map<number, Buffer>();
+  while (!reader.hasEnded) fields.set(reader.byte(), reader.bytes(reader.number()));
+  return { table, types, nullable, fields, hasColumnNames: fields.has(columnNames) };
+}
+
+function collationsOf(fields: TableMapHead["fields"], types: readonly number[], flavor: Flavor): (number | undefined)[] {
   const collations: (number | undefined)[] = types.map(() => undefined);
-  while (at < body.length) {
-    const field = body.readUInt8(skip(1));
-    const end = number() + at;
+  for (const [field, bytes] of fields) {
+    const reader = new BodyReader(bytes, 0);
     const isOfLabels = field === enumDefaultCharset || field === enumColumnCharset;
     const columns = types.flatMap((type, each) =>
-      (isOfLabels ? isLabel(type) : characterTypes.has(type)) ? each : [],
+      (isOfLabels ? isLabel(type) : characterTypes[flavor].has(type)) ? each : [],
     );
-    if (field === columnCharset || field === enumColumnCharset) for (const each of columns) collations[each] = number();
+    if (field === columnCharset || field === enumColumnCharset)
+      for (const each of columns) collations[each] = reader.number();
     else if (field === defaultCharset || field === enumDefaultCharset) {
-      const common = number();
+      const common = reader.number();
       const exceptions = new Map<number, number>();
-      while (at < end) exceptions.set(number(), number());
+      while (!reader.hasEnded) exceptions.set(reader.number(), reader.number());
       for (const [index, each] of columns.entries()) collations[each] = exceptions.get(index) ?? common;
     }
-    at = end;
   }
-  return { nullable, collations };
+  return collations;
 }

@@ -17,6 +17,8 @@ import { takesSnapshots } from "../settings.ts";
 import { layoutOfBinlogTable } from "./logged-shapes.ts";
 import { StatementWriteDetector } from "./logged-writes.ts";
 import type { SourceBatches, SourceRun } from "./reading.ts";
+import { hasMoreGtids } from "../gtids.ts";
+import type { SnapshotStart } from "./snapshot-start.ts";
 
 /** While no table that is read changes, the position is committed so often, so that it does not become too old. */
 const idleCommitMs = 10_000;
@@ -38,6 +40,7 @@ export class ChangeReader {
   readonly #shapes = new WeakMap<BinlogTable, TableMapping | null>();
   readonly #created = new Set<string>();
   #yieldedMs: number;
+  #yielded: BinlogPosition | undefined;
 
   constructor(reading: SourceRun, transactions: CommittedTransactions, server: SourceServerInfo) {
     this.#reading = reading;
@@ -54,13 +57,16 @@ export class ChangeReader {
   }
 
   /** Ends exactly at the position, which is one of this server. Returns the tables that were created on the way. */
-  async *catchUp(end: BinlogPosition): SourceBatches<ReadonlySet<string>> {
+  async *catchUp(end: SnapshotStart): SourceBatches<ReadonlySet<string>> {
     const reading = this.#reading;
     this.#created.clear();
     while (!isSamePosition(reading.position, end)) {
       yield* this.#step();
       if (isAtOrAfter(reading.position, end)) break;
     }
+    // With binlog_order_commits=OFF, a snapshot without a lock can lack a transaction that precedes one which it has.
+    if (!end.isExact && hasMoreGtids(reading.position.gtids, end.gtids))
+      throw new Error("The snapshot lacks a change that is already read.");
     yield reading.batch();
     return this.#created;
   }
@@ -70,12 +76,14 @@ export class ChangeReader {
     const { clock } = reading.context;
     const events = await this.#transactions.next();
     if (events !== undefined) yield* this.#transaction(events);
-    const within = events === undefined ? {} : { rows: 0, events: undefined };
+    const within = events === undefined ? {} : { rows: 0, events: undefined, forDebezium: undefined };
     reading.position = { ...reading.position, ...this.#transactions.position, ...within };
     const { fill } = reading.records;
     // Also after events between transactions, which may have been waiting at the end of the last one.
     if (this.#transactions.hasWaiting && fill > 0 && fill < 0.5) return;
-    if (fill === 0 && clock.monotonicMs() - this.#yieldedMs <= idleCommitMs) return;
+    const hasMoved = this.#yielded?.pos !== reading.position.pos || this.#yielded.file !== reading.position.file;
+    if (fill === 0 && (!hasMoved || clock.monotonicMs() - this.#yieldedMs <= idleCommitMs)) return;
+    this.#yielded = reading.position;
     this.#yieldedMs = clock.monotonicMs();
     yield reading.batch();
   }
@@ -90,6 +98,10 @@ export class ChangeReader {
       // A rollback does not undo a statement on a table without transactions.
       if (event.type === "statement") yield* this.#statement(event.statement, each);
       if (event.type === "unknown") throw unknownEvent(event, each);
+      if (event.type === "undecodable" && !each.isUndone && each.number >= firstEvent && reading.isRead(event.table))
+        throw new ConfigurationRefused(
+          `Rows of ${fullName(event.table)} in ${transactionOf(each)} ${event.problem}. ${resetOffsetsHint}`,
+        );
       if (event.type !== "rows") continue;
       const { table, changes, isPartial } = event;
       const skipped = each.number < firstEvent ? changes.length : Math.min(toSkip, changes.length);
@@ -100,7 +112,9 @@ export class ChangeReader {
         for (const [row, { before, after }] of changes.entries()) {
           if (row < skipped) continue;
           reading.records.add(shape, before, after, this.#originOf(each, row));
-          reading.position = { ...reading.position, rows: rows + row + 1, events: undefined };
+          if (reading.records.fill < 1 && row < changes.length - 1) continue;
+          const forDebezium = each.writer && !each.isPrepared ? { event: each.number, row: row + 1 } : undefined;
+          reading.position = { ...reading.position, rows: rows + row + 1, events: undefined, forDebezium };
           if (reading.records.fill >= 1) yield reading.batch();
         }
       }
@@ -125,8 +139,9 @@ export class ChangeReader {
     return shape;
   }
 
-  #originOf({ event, gtid, file, pos }: TransactionEvent, row: number): ChangeOrigin {
-    return { snapshot: "false", timestampMs: event.timestampMs, serverId: this.#server.id, gtid, file, pos, row };
+  #originOf({ event, gtid, writer, file, pos }: TransactionEvent, row: number): ChangeOrigin {
+    const { serverId = this.#server.id, threadId = null } = writer ?? {};
+    return { snapshot: "false", timestampMs: event.timestampMs, serverId, threadId, gtid: gtid || null, file, pos, row };
   }
 
   async *#statement(statement: Statement, at: TransactionEvent): SourceBatches {
@@ -270,15 +285,18 @@ export class ChangeReader {
     throw wrongFormat(`A change of ${name} is logged as a statement`, "binlog_format=ROW", at);
   }
 
-  #reportPossibleLoss(subject: string, { gtid }: TransactionEvent): void {
+  #reportPossibleLoss(subject: string, at: TransactionEvent): void {
     this.#reading.status.addDifference(
-      `${subject} is logged without its rows in the transaction ${gtid}. If it has changed a table that is read, that change is missing, and its session needs binlog_format=ROW. ${resetOffsetsHint}`,
+      `${subject} is logged without its rows in ${at.gtid === "" ? transactionOf(at) : `the transaction ${at.gtid}`}. If it has changed a table that is read, that change is missing, and its session needs binlog_format=ROW. ${resetOffsetsHint}`,
     );
   }
 }
 
-function wrongFormat(fact: string, setting: string, { gtid, file, pos }: TransactionEvent): ConfigurationRefused {
+const transactionOf = ({ gtid, file, pos }: TransactionEvent): string =>
+  `the transaction ${gtid === "" ? "" : `${gtid}, `}at position ${pos} of ${file}`;
+
+function wrongFormat(fact: string, setting: string, at: TransactionEvent): ConfigurationRefused {
   return new ConfigurationRefused(
-    `${fact} in the transaction ${gtid}, at position ${pos} of ${file}. Every session needs ${setting}, and open sessions keep their value after SET GLOBAL. ${resetOffsetsHint}`,
+    `${fact} in ${transactionOf(at)}. Every session needs ${setting}, and open sessions keep their value after SET GLOBAL. ${resetOffsetsHint}`,
   );
 }

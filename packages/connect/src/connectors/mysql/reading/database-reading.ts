@@ -18,15 +18,9 @@ import {
   versionedTableRoles,
 } from "../catalog.ts";
 import type { Database } from "../database.ts";
-import {
-  type BinlogPosition,
-  initialPosition,
-  isAhead,
-  isSamePosition,
-  positionOf,
-  type StoredPosition,
-} from "../position.ts";
-import { addressOf, takesSnapshots } from "../settings.ts";
+import { initialPosition, positionOf, type StoredPosition } from "../position.ts";
+import { beginLaterSnapshot, beginSnapshot, type SnapshotStart } from "./snapshot-start.ts";
+import { isTableCaptured, productNames, takesSnapshots } from "../settings.ts";
 import { ChangeReader } from "./change-reader.ts";
 import { type MysqlSourceContext, type SourceBatches, SourceRun, topicPrefixOf } from "./reading.ts";
 import { writeSnapshot } from "./snapshot.ts";
@@ -34,23 +28,23 @@ import { writeSnapshot } from "./snapshot.ts";
 /** A larger transaction is read twice. */
 const heldBytesMax = 32 * 1024 * 1024;
 const pollMs = 100;
-const snapshotAttemptsMax = 50;
 
 /** `version`: the connector's, for the records. */
 export async function* readDatabase(context: MysqlSourceContext, database: Database, version: string): SourceBatches {
   const stored = positionOf(context.offsetOf({ server: topicPrefixOf(context) }));
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   if (isSnapshotOnly && stored?.isInSnapshot === false) return;
-  const reading = new SourceRun(
-    context,
-    database,
-    version,
-    stored?.position ?? initialPosition(await database.beginSnapshot()),
-  );
+  const isRead = isTableCaptured(context.config);
+  const tables = takesSnapshots(context.config) ? () => listTables({ database, isRead }) : undefined;
+  const start = stored ?? (await beginSnapshot(context, database, tables));
+  const reading = new SourceRun(context, database, version, "position" in start ? start.position : initialPosition(start));
+  // The server would refuse the GTIDs.
+  if (database.flavor === "mysql" && (await database.variable("gtid_mode")) !== "ON")
+    reading.position = { ...reading.position, gtids: "" };
   if (context.config["include.schema.changes"]) reading.warn("DDL statements get no topic of their own.");
   const cascades = await cascadeProblems(reading);
   let hadTables: boolean | undefined;
-  for await (const batch of readRowsAndChanges(reading, stored)) {
+  for await (const batch of readRowsAndChanges(reading, start)) {
     // The first batch precedes the first list of tables.
     const hasTables = reading.tables.size > 0 || (hadTables === undefined && !reading.hasStoredTables);
     if (hasTables !== hadTables) reading.status.setProblems(hasTables ? cascades : [noTables]);
@@ -63,7 +57,7 @@ export async function* readDatabase(context: MysqlSourceContext, database: Datab
 const noTables =
   "No table matches the lists yet on which the user has SELECT. The entries of table.include.list are DATABASE.TABLE.";
 
-async function* readRowsAndChanges(reading: SourceRun, stored: StoredPosition | undefined): SourceBatches {
+async function* readRowsAndChanges(reading: SourceRun, start: StoredPosition | SnapshotStart): SourceBatches {
   const { database, context } = reading;
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   const open = await streamOpener(reading);
@@ -71,21 +65,21 @@ async function* readRowsAndChanges(reading: SourceRun, stored: StoredPosition | 
   const checkBinlog = async (): Promise<void> => {
     // Without changes, the user may lack the privilege to read the binlog.
     if (isSnapshotOnly) return;
-    const identity = await verifyBinlogIdentity(database, open, reading.position.identity, (text) =>
+    const identity = await verifyBinlogIdentity(database, open, reading.position, (text) =>
       reading.status.addDifference(text),
     );
     reading.position = { ...reading.position, identity };
   };
   await checkBinlog();
-  if (stored === undefined) {
+  if (!("position" in start)) {
     reading.tables.clear();
     const tables = await listTables(reading);
     yield* addTables(reading, tables);
-    yield* writeSnapshot(reading, tables, reading.position);
+    yield* writeSnapshot(reading, tables, start);
     await database.query("ROLLBACK");
     if (isSnapshotOnly) return;
     await checkBinlog();
-  } else await takeOver(reading, stored);
+  } else await takeOver(reading, start);
   const transactions = new CommittedTransactions(open, reading.position, heldBytesMax);
   const changes = new ChangeReader(reading, transactions, {
     id: Number(await database.variable("server_id")),
@@ -105,7 +99,7 @@ async function* readRowsAndChanges(reading: SourceRun, stored: StoredPosition | 
   }
 }
 
-async function listTables({ database, isRead }: SourceRun): Promise<readonly CatalogTable[]> {
+async function listTables({ database, isRead }: Pick<SourceRun, "database" | "isRead">): Promise<readonly CatalogTable[]> {
   return (await readTables(database)).filter((table) => isRead(table));
 }
 
@@ -158,8 +152,9 @@ async function* updateTables(
   const current = new Set(tables.map(fullName));
   const gone = [...reading.tables.keys()].filter((name) => !current.has(name));
   if (gone.length === 0 && reading.position.unfinished.length === 0) return false;
-  const end = await beginLaterSnapshot(reading);
   const isSnapshotNeeded = reading.position.unfinished.length > 0;
+  const unfinished = tables.filter((table) => reading.position.unfinished.includes(fullName(table)));
+  const end = await beginLaterSnapshot(reading, reading.database, isSnapshotNeeded ? async () => unfinished : undefined);
   if (!isSnapshotNeeded) await reading.database.query("ROLLBACK");
   const created = yield* changes.catchUp(end);
   // Until here, their changes needed the roles of their columns.
@@ -174,20 +169,11 @@ async function* updateTables(
   return isStopped;
 }
 
-/** The binlog has a transaction a moment before snapshots have it. */
-async function beginLaterSnapshot({ database, position, context }: SourceRun): Promise<BinlogPosition> {
-  for (let attempt = 0; attempt < snapshotAttemptsMax; attempt++) {
-    const at = await database.beginSnapshot();
-    if (!isAhead(position, at) && !(position.rows > 0 && isSamePosition(position, at))) return at;
-    await context.sleep(pollMs);
-  }
-  throw new Error(`The server does not have the transactions up to ${position.gtids}, which are already read.`);
-}
-
 async function streamOpener({ context, database }: SourceRun): Promise<BinlogStreamOpener> {
   const { config, name, signal } = context;
   const serverId = config["database.server.id"] ?? serverIdOf(name);
-  const options = { address: addressOf(config), serverId, characterSets: await readCharacterSets(database), signal };
+  const { address, flavor } = database;
+  const options = { address, flavor, serverId, characterSets: await readCharacterSets(database), signal };
   return (from) => new BinlogStream(from, options);
 }
 
@@ -206,7 +192,7 @@ async function cascadeProblems(reading: SourceRun): Promise<readonly string[]> {
   const cascading = (await readCascadingTables(reading.database)).filter((table) => reading.isRead(table));
   if (cascading.length === 0) return [];
   return [
-    `MariaDB does not log what ON DELETE and ON UPDATE of foreign keys change in ${cascading.slice(0, 10).map(fullName).join(", ")}. Change such rows with statements or triggers.`,
+    `${productNames[reading.database.flavor]} does not log what ON DELETE and ON UPDATE of foreign keys change in ${cascading.slice(0, 10).map(fullName).join(", ")}. Change such rows with statements or triggers.`,
   ];
 }
 

@@ -51,6 +51,7 @@ export class SourceRun {
     this.status = new SourceStatus(context, { owner, warn: this.warn, isFirst: context.offsetOf(owner) === undefined });
     this.isRead = isTableCaptured(config);
     this.shapeSettings = {
+      flavor: database.flavor,
       prefix,
       // The settings allow only the names of modes.
       modes: config as unknown as MysqlValueModes,
@@ -62,7 +63,7 @@ export class SourceRun {
     const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
     const { "tombstones.on.delete": hasTombstones, "max.batch.size": batchRecordsMax } = config;
     const addDifference = (text: string): void => this.status.addDifference(text);
-    const settings = { version, prefix, hasTombstones, skipped, batchRecordsMax, addDifference };
+    const settings = { version, flavor: database.flavor, prefix, hasTombstones, skipped, batchRecordsMax, addDifference };
     this.records = new ChangeRecords(settings, () => clock.nowMs());
     this.#known = new KnownTables(context, prefix);
     this.tables = new Map(this.#known.tables);

@@ -2,7 +2,7 @@
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { hasEarlierRows } from "../../debezium/earlier-rows.ts";
 import { type CatalogTable, fullName, readColumns } from "../catalog.ts";
-import type { BinlogPosition } from "../position.ts";
+import type { SnapshotStart } from "./snapshot-start.ts";
 import { mappingOfTable } from "../records/table-shape.ts";
 import type { SourceBatches, SourceRun } from "./reading.ts";
 
@@ -10,7 +10,7 @@ import type { SourceBatches, SourceRun } from "./reading.ts";
 export async function* writeSnapshot(
   reading: SourceRun,
   tables: readonly CatalogTable[],
-  at: BinlogPosition,
+  at: SnapshotStart,
 ): SourceBatches {
   const { database } = reading;
   const unfinished = new Set(reading.position.unfinished);
@@ -31,14 +31,14 @@ export async function* writeSnapshot(
   yield* reading.storeTables();
 }
 
-async function* writeTable(reading: SourceRun, table: CatalogTable, { file, pos }: BinlogPosition): SourceBatches {
+async function* writeTable(reading: SourceRun, table: CatalogTable, { file, pos, isExact }: SnapshotStart): SourceBatches {
   const { database, records, context } = reading;
   const name = fullName(table);
   const columns = await readColumns(database, table);
   const shape = mappingOfTable(table, columns, table.roles, reading.shapeSettings);
   reading.noteKey(shape);
   const timestampMs = context.clock.nowMs();
-  const origin = { snapshot: "true", timestampMs, serverId: 0, gtid: null, file, pos, row: 0 } as const;
+  const origin = { snapshot: "true", timestampMs, serverId: 0, threadId: null, gtid: null, file, pos, row: 0 } as const;
   const { begun } = reading.position;
   if (shape.keySchema === undefined) {
     // Without a key, a sink cannot tell that it already has a row.
@@ -46,6 +46,10 @@ async function* writeTable(reading: SourceRun, table: CatalogTable, { file, pos 
     if (!table.isTransactional)
       reading.status.addDifference(
         `${name} has neither transactions nor a key, so rows that have changed during its snapshot are doubled. Add a primary key and reset the offsets.`,
+      );
+    else if (!isExact)
+      reading.status.addDifference(
+        `${name} has no key, and its snapshot had no lock, so rows that have changed while it began are doubled. Add a primary key, or grant RELOAD, and take another snapshot.`,
       );
   }
   reading.position = { ...reading.position, begun: [...new Set([...begun, name])] };

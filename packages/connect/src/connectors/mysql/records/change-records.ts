@@ -2,11 +2,13 @@
 import type { SourceRecord } from "../../../connector/index.ts";
 import { valueBytes } from "../../../connector/value-bytes.ts";
 import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
+import type { Flavor } from "../settings.ts";
 import type { TableMapping } from "./table-shape.ts";
 
 export interface RecordSettings {
   /** The connector's version. */
   readonly version: string;
+  readonly flavor: Flavor;
   readonly prefix: string;
   readonly hasTombstones: boolean;
   /** The values of `op` that get no record. */
@@ -19,6 +21,7 @@ export interface ChangeOrigin {
   readonly snapshot: (typeof snapshotFieldValues)[number];
   readonly timestampMs: number;
   readonly serverId: number;
+  readonly threadId: number | null;
   readonly gtid: string | null;
   readonly file: string;
   readonly pos: number;
@@ -89,16 +92,30 @@ export class ChangeRecords {
 
   #record(shape: TableMapping, op: string, before: Row | null, after: Row | null, origin: ChangeOrigin): SourceRecord {
     const nowMs = this.#nowMs();
-    const { version, prefix } = this.#settings;
-    const { timestampMs, serverId, ...location } = origin;
-    const times = (ms: number) => ({ ts_us: ms * 1000, ts_ns: BigInt(ms) * 1_000_000n });
-    const source = {
-      ...{ version, connector: "mariadb", name: prefix, ts_ms: timestampMs, snapshot: location.snapshot },
-      ...{ db: shape.database, sequence: null, ...times(timestampMs), table: shape.table, server_id: serverId },
-      ...{ gtid: location.gtid, file: location.file, pos: location.pos, row: location.row, thread: null, query: null },
-      ...(shape.columnTypes === undefined ? {} : { columns: shape.columnTypes }),
+    const { version, flavor, prefix } = this.#settings;
+    const { timestampMs } = origin;
+    const source: Record<string, unknown> = {
+      version,
+      connector: flavor,
+      name: prefix,
+      ts_ms: timestampMs,
+      snapshot: origin.snapshot,
+      db: shape.database,
+      sequence: null,
+      ts_us: timestampMs * 1000,
+      ts_ns: BigInt(timestampMs) * 1_000_000n,
+      table: shape.table,
+      server_id: origin.serverId,
+      gtid: origin.gtid,
+      file: origin.file,
+      pos: origin.pos,
+      row: origin.row,
+      thread: origin.threadId,
+      query: null,
     };
-    const value = { before, after, source, transaction: null, op, ts_ms: nowMs, ...times(nowMs) };
+    if (shape.columnTypes !== undefined) source.columns = shape.columnTypes;
+    const nowNs = BigInt(nowMs) * 1_000_000n;
+    const value = { before, after, source, transaction: null, op, ts_ms: nowMs, ts_us: nowMs * 1000, ts_ns: nowNs };
     return {
       topic: shape.topic,
       key: shape.keySchema && keyOf(shape, after ?? before ?? {}),

@@ -2,10 +2,11 @@
 import { epochDayOf, integerOf, shortestFloat32 } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 import { bitsCodec, byteaCodec } from "../../postgresql/values/binary.ts";
-import { type Codec, stringCodec, type ValueModes } from "../../postgresql/values/codec.ts";
+import { type Codec, semanticStringCodec, stringCodec, type ValueModes } from "../../postgresql/values/codec.ts";
 import { enumCodec } from "../../postgresql/values/composed.ts";
 import { numericCodec } from "../../postgresql/values/numeric.ts";
 import { dateCodec, timeCodec, timestampCodec, zonedTimestampCodec } from "../../postgresql/values/times.ts";
+import { binaryJsonText } from "./binary-json.ts";
 
 export interface ColumnCodec {
   readonly schema: Schema;
@@ -101,6 +102,10 @@ export function columnCodec(
     case "mediumtext":
     case "longtext":
       return ofText(stringCodec, "text");
+    case "json":
+      return jsonCodec;
+    case "vector":
+      return vectorCodec;
     case "uuid":
       return {
         schema: { type: "string", logical: { kind: "uuid" } },
@@ -116,6 +121,21 @@ const longCodec: ColumnCodec = {
   schema: { type: "int64" },
   sqlType: "bigint",
   read: (value) => integerOf(BigInt(String(value))),
+};
+
+const jsonCodec: ColumnCodec = {
+  schema: semanticStringCodec("io.debezium.data.Json").schema,
+  sqlType: "jsonb",
+  read: (value) => (Buffer.isBuffer(value) ? binaryJsonText(value) : value),
+};
+
+const vectorCodec: ColumnCodec = {
+  schema: { type: "array", items: { type: "float", optional: false }, name: "io.debezium.data.FloatVector", version: 1 },
+  sqlType: "real[]",
+  read(value) {
+    const bytes = value as Buffer;
+    return Array.from({ length: bytes.length / 4 }, (_, at) => shortestFloat32(bytes.readFloatLE(at * 4)));
+  },
 };
 
 function unsignedCodec(modes: MysqlValueModes): ColumnCodec {

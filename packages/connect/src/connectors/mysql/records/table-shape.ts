@@ -11,6 +11,7 @@ import {
 } from "../../debezium/envelope-schema.ts";
 import type { TableName } from "../binlog/statements.ts";
 import type { ColumnRoles } from "../catalog.ts";
+import type { Flavor } from "../settings.ts";
 import { type ColumnCodec, type ColumnType, columnCodec, type MysqlValueModes } from "./column-codec.ts";
 
 export interface Column {
@@ -41,6 +42,7 @@ export interface TableMapping {
 }
 
 export interface MappingSettings {
+  readonly flavor: Flavor;
   readonly prefix: string;
   readonly modes: MysqlValueModes;
   /** Whether records without a schema say which types their columns have. */
@@ -61,14 +63,12 @@ const ownFields: readonly SchemaField[] = [
   schemaField("thread", "int64", true),
   schemaField("query", "string", true),
 ];
-const source = sourceField("mariadb", ownFields, false);
-const sourceWithTypes = sourceField("mariadb", ownFields, true);
 
 export function mappingOfTable(
   { database, table }: TableName,
   all: readonly Column[],
   roles: ColumnRoles,
-  { prefix, modes, namesTypes, isIncluded, keyColumnsOf, warn }: MappingSettings,
+  { flavor, prefix, modes, namesTypes, isIncluded, keyColumnsOf, warn }: MappingSettings,
 ): TableMapping {
   const name = `${database}.${table}`;
   const topic = topicName(`${prefix}.${name}`);
@@ -99,7 +99,7 @@ export function mappingOfTable(
   return {
     ...{ database, table, topic, columns: shaped, periodEnd: periodEnd?.name },
     keySchema: keySchema(topic, fields, keys),
-    envelope: envelopeSchema(topic, fields, namesTypes ? sourceWithTypes : source),
+    envelope: envelopeSchema(topic, fields, sourceField(flavor, ownFields, namesTypes)),
     columnTypes: namesTypes ? formatSourceColumns(types) : undefined,
   };
 }

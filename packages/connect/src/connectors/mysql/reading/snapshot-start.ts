@@ -1,0 +1,114 @@
+/**
+ * Begins the transaction of a snapshot, and finds its position in the binlog.
+ *
+ * MariaDB knows that position. In MySQL, writes have to wait for a moment. Without a lock, the position is read first:
+ * then the binlog repeats some changes that the snapshot has, and none is lost.
+ */
+import { ConfigurationRefused } from "../../../connector/index.ts";
+import type { TableName } from "../binlog/statements.ts";
+import { fullName } from "../catalog.ts";
+import { Database, qualified } from "../database.ts";
+import { hasMoreGtids } from "../gtids.ts";
+import { type BinlogPosition, isSamePosition } from "../position.ts";
+import type { MysqlSourceContext, SourceRun } from "./reading.ts";
+
+export interface SnapshotStart extends BinlogPosition {
+  /** False if the snapshot may have changes that follow the position. */
+  readonly isExact: boolean;
+}
+
+/** Lists the tables whose rows will be read. */
+type TableLister = () => Promise<readonly TableName[]>;
+
+/** Writers wait while a lock is requested. */
+const lockWaitSeconds = 2;
+/** A transaction is in the binlog before snapshots have it. Without a lock and GTIDs, nothing shows when they do. */
+const commitWaitMs = 1000;
+const pollMs = 100;
+const attemptsMax = 50;
+const deniedCodes: ReadonlySet<unknown> = new Set([1044, 1045, 1142, 1227]);
+const [lockTimeout, deadlock] = [1205, 1213];
+
+/** Without `tables`, only the position is needed. */
+export async function beginSnapshot(
+  context: MysqlSourceContext,
+  database: Database,
+  tables: TableLister | undefined,
+): Promise<SnapshotStart> {
+  if (database.flavor === "mariadb") return beginOnMariadb(database);
+  if (tables === undefined) return { ...(await database.binlogEnd()), isExact: true };
+  const mayLock = context.config["snapshot.locking.mode"].toLowerCase() !== "none";
+  const locked = mayLock ? await beginWithLock(database, tables) : undefined;
+  if (typeof locked === "object") return locked;
+  const at = await database.binlogEnd();
+  if (at.gtids === "") {
+    if (locked === "busy") throw new Error(`The snapshot has not got its lock within ${lockWaitSeconds} s.`);
+    if (locked === "denied") throw new ConfigurationRefused(await database.missingLockMessage());
+    context.logger.warn(`Without GTIDs and locks, a snapshot misses a commit that takes more than ${commitWaitMs} ms.`);
+    await context.sleep(commitWaitMs);
+  }
+  await beginTransaction(database);
+  return { ...at, isExact: false };
+}
+
+/** A snapshot that has all changes that are read. The binlog has a transaction a moment before snapshots have it. */
+export async function beginLaterSnapshot(
+  { position, context }: SourceRun,
+  database: Database,
+  tables: TableLister | undefined,
+): Promise<SnapshotStart> {
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    const at = await beginSnapshot(context, database, tables);
+    if (!hasMoreGtids(position.gtids, at.gtids) && !(position.rows > 0 && isSamePosition(position, at))) return at;
+    await context.sleep(pollMs);
+  }
+  throw new Error(`The server does not have the transactions up to ${position.gtids}, which are already read.`);
+}
+
+async function beginTransaction(database: Database): Promise<void> {
+  await database.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+  await database.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+}
+
+async function beginOnMariadb(database: Database): Promise<SnapshotStart> {
+  await beginTransaction(database);
+  const found = await database.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
+  const status = new Map(found.map((row) => [String(row.Variable_name).toLowerCase(), String(row.Value)]));
+  const file = status.get("binlog_snapshot_file") ?? "";
+  const pos = Number(status.get("binlog_snapshot_position"));
+  const [gtid] = await database.query("SELECT BINLOG_GTID_POS(?, ?) AS gtids", [file, String(pos)]);
+  return { file, pos, gtids: String(gtid?.gtids ?? ""), isExact: true };
+}
+
+/** Hosted servers refuse the global lock, but allow those of tables. */
+async function beginWithLock(database: Database, tables: TableLister): Promise<SnapshotStart | "busy" | "denied"> {
+  // Its end releases the lock. START TRANSACTION would release the locks of its own session too early.
+  await using locker = await Database.open(database.address, database.flavor);
+  await locker.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
+  let outcome = await lock(locker, "FLUSH TABLES WITH READ LOCK");
+  if (outcome !== "locked") {
+    const listed = await tables();
+    const locks = listed.map((table) => `${qualified(table)} READ`).join(", ");
+    const ofTables = locks === "" ? "locked" : await lock(locker, `LOCK TABLES ${locks}`);
+    if (ofTables !== "denied") outcome = ofTables;
+    if (outcome === "locked" && (await tables()).map(fullName).join() !== listed.map(fullName).join()) return "busy";
+  }
+  if (outcome !== "locked") return outcome;
+  const at = await database.binlogEnd();
+  await beginTransaction(database);
+  // This fails if the lock was lost with its connection.
+  await locker.query("UNLOCK TABLES");
+  return { ...at, isExact: true };
+}
+
+async function lock(locker: Database, statement: string): Promise<"locked" | "busy" | "denied"> {
+  try {
+    await locker.query(statement);
+    return "locked";
+  } catch (error) {
+    const { errno } = error as { readonly errno?: number };
+    if (errno === lockTimeout || errno === deadlock) return "busy";
+    if (deniedCodes.has(errno)) return "denied";
+    throw error;
+  }
+}
