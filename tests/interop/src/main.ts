@@ -10,7 +10,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { globSync } from "node:fs";
 import { join } from "node:path";
-import { install, type Prerequisite } from "./install.ts";
+import { install, mysqlVersions, type Prerequisite } from "./install.ts";
 
 interface Suite {
   readonly name: string;
@@ -30,6 +30,12 @@ const tests = join(import.meta.dirname, "..", "..");
 const folders = ["interop", "crash", "simulation", "../packages/connect", "../packages/samsa"];
 const both = ["samsa", "apache-kafka"] as const;
 const everyClient: readonly Prerequisite[] = ["kafka", "kcat", "python", "franz", "java-clients"];
+/** A suite of MariaDB for each version of MySQL, such as `mysql-8.4-kills`. */
+const onMysql = (name: string, file: string, needs: readonly Prerequisite[] = []): Suite[] =>
+  mysqlVersions.map((version) => ({
+    ...{ name: `mysql-${version}-${name}`, file, needs: [...needs, `mysql-${version}`], brokers: ["samsa"] },
+    environment: { SAMSA_MYSQL: version },
+  }));
 const suites: readonly Suite[] = [
   { name: "installed-package", needs: [], brokers: ["samsa"], core: true },
   { name: "client-matrix", needs: ["kafka", "kcat", "python", "franz"], brokers: both, core: true },
@@ -108,8 +114,10 @@ const suites: readonly Suite[] = [
     file: "worker-kills",
     environment: { SAMSA_WORKER_KILLS: "20" },
   },
-  { name: "mariadb-kills", needs: ["mariadb"], brokers: ["samsa"], core: true },
-  { name: "mariadb-setups", needs: ["mariadb"], brokers: ["samsa"], core: true },
+  { name: "mariadb-kills", needs: ["mariadb"], brokers: ["samsa"], core: true, file: "binlog-kills" },
+  { name: "mariadb-setups", needs: ["mariadb"], brokers: ["samsa"], core: true, file: "binlog-setups" },
+  ...onMysql("kills", "binlog-kills"),
+  ...onMysql("setups", "binlog-setups"),
   { name: "sink-values", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
@@ -236,7 +244,8 @@ const suites: readonly Suite[] = [
   { name: "connect-vectors", needs: ["kafka-connect"], brokers: ["samsa"] },
   { name: "connect-handover", needs: ["kafka-connect"], brokers: both },
   { name: "mirror-handover", needs: ["kafka-connect"], brokers: both },
-  { name: "debezium-mariadb", needs: ["debezium", "mariadb"], brokers: ["samsa"] },
+  { name: "debezium-mariadb", needs: ["debezium", "mariadb"], brokers: ["samsa"], file: "debezium-binlog" },
+  ...onMysql("debezium", "debezium-binlog", ["debezium"]),
   { name: "debezium", needs: ["debezium", "postgres-server"], brokers: ["samsa"] },
   { name: "health", needs: ["kafka"], brokers: ["samsa"] },
   { name: "mixed-cluster", needs: ["kafka"], brokers: ["samsa"] },

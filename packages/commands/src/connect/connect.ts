@@ -104,6 +104,19 @@ export function define(command: Command, terminal: Terminal): void {
         }),
       );
     });
+  addServiceOptions(command.command("snapshot"))
+    .description("read all rows of a table again, while changes continue")
+    .argument("<name>", "the connector name")
+    .argument("<table>", "as SCHEMA.TABLE or DATABASE.TABLE")
+    .option("--no-truncate", "sinks keep their rows meanwhile, also those that were deleted without a change event")
+    .action(async (name: string, table: string, { truncate }: { readonly truncate: boolean }, called: Command) => {
+      await using worker = await opened(called, terminal);
+      const { options, service } = worker;
+      const path = `${pathOf(name)}/snapshots`;
+      const response = await service.request<{ readonly state: string }>("POST", path, { table, truncate });
+      const idle = response.state === "STARTED" ? "" : ` It begins after connect resume ${name}.`;
+      print(terminal, options, response, () => `The snapshot of ${table} is requested.${idle}\n`);
+    });
   addServiceOptions(command.command("plugins"))
     .description("list the connector plug-ins, or the settings of one")
     .argument("[connector]", "the plug-in whose settings are shown")

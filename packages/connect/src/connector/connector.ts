@@ -34,6 +34,8 @@ export interface SourceDefinition<Definitions extends SettingDefinitions> extend
    * connector has read everything and rests until it is restarted.
    */
   read(context: SourceContext<Definitions>): AsyncIterable<SourceBatch>;
+  /** For sources with one task that support `samsa connect snapshot`. Returns why the table can get no snapshot. */
+  checkSnapshotRequest?(context: ConnectorContext<Definitions>, table: string): Promise<string | undefined>;
 }
 
 export interface SinkPartition {

@@ -1,7 +1,7 @@
 /** What the worker gives to a running connector. */
 import type { Kafka } from "@samsa/client";
 import type { Clock, FileSystem, Logger, ObjectStore } from "@samsa/env";
-import type { SourceOffset, SourcePartition } from "./records.ts";
+import type { SourceBatch, SourceOffset, SourcePartition } from "./records.ts";
 import type { SettingDefinitions, Settings } from "./settings.ts";
 
 export interface ListenAddress {
@@ -91,6 +91,15 @@ export interface SourceLag {
   readonly problem?: string | null;
 }
 
+/** A user's request to read all rows of a table again. */
+export interface SnapshotRequest {
+  readonly table: string;
+  /** A truncate record should precede the rows, so that sinks delete those that no longer exist. */
+  readonly truncate: boolean;
+  /** To be yielded when no restart can lose the snapshot. Until then, each run of the task gets the request. */
+  readonly completion: SourceBatch;
+}
+
 export interface SourceContext<Definitions extends SettingDefinitions> extends ConnectorContext<Definitions> {
   /** The settings of this task as `tasks` has returned them, beside the connector's own as they are written. */
   readonly task: TaskSettings;
@@ -106,6 +115,8 @@ export interface SourceContext<Definitions extends SettingDefinitions> extends C
    * source confirm the position to the other system. A further call replaces the function.
    */
   onCommitted(committed: (offset: SourceOffset, partition: SourcePartition) => void): void;
+  /** For sources with `checkSnapshotRequest`. Returns the requests that this run of the task has not got yet. */
+  takeSnapshotRequests?(): readonly SnapshotRequest[];
   /** For the lag that `samsa connect` shows. */
   report(lag: SourceLag): void;
 }

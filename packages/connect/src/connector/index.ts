@@ -16,6 +16,7 @@ export type {
   ObjectStorePlace,
   PartitionOffset,
   SinkContext,
+  SnapshotRequest,
   SourceContext,
   SourceLag,
   TaskSettings,

@@ -15,6 +15,7 @@ import { findRejectedRecords, isRecordRejectedError, isTooLarge } from "./refuse
 import { keyFormatsOwner } from "./row-keys/key-formats.ts";
 import { type FormatToStore, SourceKeys } from "./row-keys/source-keys.ts";
 import { type RoutedRecord, recordBytes, sendRecords } from "./send-records.ts";
+import { snapshotRequestsOf } from "./snapshot-requests.ts";
 import { ReportedLag } from "./source-lag.ts";
 import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
 import { connectorContext, stopTimeoutMs, type TaskContext, whenAborted } from "./task-context.ts";
@@ -174,6 +175,7 @@ class SourceTask {
       offsetOf,
       offsets: storage.offsets.of(connectorName),
       routesOf: (topic) => this.#keys.routesOf(topic),
+      takeSnapshotRequests: snapshotRequestsOf(storage.offsets, connectorName),
       onCommitted: (committed) => {
         this.#committed = committed;
       },

@@ -8,7 +8,7 @@ import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
 
 /** How long a connector may check its settings at the other system. */
-const checkMsMax = 10_000;
+export const checkMsMax = 10_000;
 
 /** Returns all errors, also those that only the other system can tell. */
 export async function validateConfiguration(

@@ -31,6 +31,7 @@ import { checkName, invalidConfigurationError, validateConfiguration } from "./c
 import { ConnectorOffsets } from "./connector-offsets.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
 import { ConnectorTasks } from "./connector-tasks.ts";
+import { requestSnapshot } from "./request-snapshot.ts";
 import { WorkerLeader } from "./worker-leader.ts";
 import { levelNamed, WorkerLoggers } from "./worker-loggers.ts";
 
@@ -209,6 +210,11 @@ export class Worker {
       throw new NotOwnerError(worker);
     }
     await this.#connectors.get(name)?.restartTask(task);
+  }
+
+  /** Resolves when the request is stored. Rejects with ConnectError if the connector cannot read the table. */
+  requestSnapshot(name: string, request: { readonly table: string; readonly truncate: boolean }): Promise<void> {
+    return requestSnapshot(this.#setup, this.connector(name), request);
   }
 
   /** Changes the level of a logger at all workers. */

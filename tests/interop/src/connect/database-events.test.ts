@@ -360,6 +360,23 @@ cases.set("verify-full accepts only the CA of the server's certificate", async (
   assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
 });
 
+cases.set("a requested snapshot survives a restart, and removes rows that only the copy has", async (create) => {
+  const shop = await create(items);
+  await shop.configure();
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  await assert.rejects(shop.request("POST", "/snapshots", { table: "items" }), /400.*It reads: public\.items/);
+  await shop.stop();
+  await shop.sql.unsafe("TRUNCATE items; INSERT INTO items VALUES (3, 'c')");
+  await shop.request("POST", "/snapshots", { table: "public.items" });
+  await shop.request("PUT", "/resume");
+  await shop.untilCopied("items");
+  await shop.sql.unsafe("INSERT INTO items VALUES (4, 'd')");
+  await shop.untilCopied("items");
+  await shop.request("POST", "/snapshots", { table: "public.items", truncate: false });
+  assert.deepEqual(await shop.operations("items", "r4"), ["r1", "r2", "c3", "t", "r3", "c4", "r3", "r4"]);
+});
+
 test("a PostgreSQL source writes the expected change events", {
   concurrency: true,
   timeout: 300_000,

@@ -201,12 +201,18 @@ async function connectorsConnect(project: string): Promise<void> {
   const settings = [ports, `samsa.connect.port=${port}`, "log.dirs=connect"].flatMap((each) => ["--override", each]);
   const node = startDaemon("npx", ["samsa", "start", "--connect", ...settings], { cwd: project, env });
   await node.said(/Connect worker is ready/);
-  const urls = { redis: "redis", postgresql: "postgres", "postgresql-sink": "postgres", mariadb: "mariadb" };
+  const urls = {
+    redis: "redis",
+    postgresql: "postgres",
+    "postgresql-sink": "postgres",
+    mariadb: "mariadb",
+    mysql: "mysql",
+  };
   for (const [connector, protocol] of Object.entries(urls)) {
     const config = {
       "connector.class": connector,
       url: `${protocol}://127.0.0.1:${closed}${protocol === "postgres" ? "/shop" : ""}`,
-      ...(["postgresql", "mariadb"].includes(connector) ? {} : { topics: "lines" }),
+      ...(["postgresql", "mariadb", "mysql"].includes(connector) ? {} : { topics: "lines" }),
     };
     const headers = { "content-type": "application/json" };
     const where = `http://127.0.0.1:${port}/connectors/${connector}`;

@@ -1,7 +1,7 @@
 /** What decides whether new records of a table replace its earlier rows. */
 import type { Kafka } from "@samsa/client";
 import type { SettingDefinitions, SourceContext } from "../../connector/index.ts";
-import { hasRecords } from "../../connector/topic-records.ts";
+import { hasRecords, partitionsOf } from "../../connector/topic-records.ts";
 
 /** False if the user may not read the topic's settings. */
 export async function isCompacted(kafka: Kafka, name: string): Promise<boolean> {
@@ -9,6 +9,13 @@ export async function isCompacted(kafka: Kafka, name: string): Promise<boolean> 
   if (found === undefined || found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return false;
   if (found.error !== undefined) throw found.error;
   return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));
+}
+
+/** A truncate record has no key, so a compacted topic refuses it, and it has no order with rows in other partitions. */
+export async function acceptsTruncate(kafka: Kafka, topic: string): Promise<boolean> {
+  const { length } = await partitionsOf(kafka, topic);
+  // Without that topic, transforms route the records to an unknown one.
+  return length === 1 && !(await isCompacted(kafka, topic));
 }
 
 export const changedKeyMessage = (table: string): string =>

@@ -84,7 +84,10 @@ export async function readColumns(server: Database, { database, table }: TableNa
     );
   return found.map(({ COLUMN_NAME: name, DATA_TYPE: base, COLUMN_TYPE: type, IS_NULLABLE: isNullable }) => ({
     name: String(name),
-    type: { text: (server.flavor === "mariadb" && loggedTypes.get(String(base))) || String(type), labels: labelsIn(String(type)) },
+    type: {
+      text: (server.flavor === "mariadb" && loggedTypes.get(String(base))) || String(type),
+      labels: labelsIn(String(type)),
+    },
     isNullable: isNullable === "YES",
     keyPosition: Number(key?.find((part) => part.COLUMN_NAME === name)?.SEQ_IN_INDEX ?? 0) - 1,
   }));

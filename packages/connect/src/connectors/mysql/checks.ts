@@ -1,5 +1,6 @@
 /** Finds what would keep rows or changes from the connector, before it is created. */
 import type { SettingError } from "../../connector/index.ts";
+import { snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { fullName, readTables } from "./catalog.ts";
 import type { Database } from "./database.ts";
 import { addressOf, isTableCaptured, type MysqlSettings, takesSnapshots } from "./settings.ts";
@@ -11,6 +12,33 @@ export async function validateSettings(server: Database, config: MysqlSettings):
   const setting = config.url === undefined ? "database.hostname" : "url";
   const ofServer = (await serverErrors(server, config)).map((message) => ({ setting, message }));
   return [...ofServer, ...(await tableErrors(server, config))];
+}
+
+/** Returns why the table can get no snapshot. */
+export async function checkSnapshotRequest(
+  server: Database,
+  config: MysqlSettings,
+  name: string,
+): Promise<string | undefined> {
+  const tables = (await readTables(server)).filter(isTableCaptured(config));
+  const table = tables.find((each) => fullName(each) === name);
+  const problem = snapshotRequestProblem(config["snapshot.mode"], name, tables.map(fullName));
+  if (problem !== undefined || table === undefined) return problem;
+  if ((await server.access(table)) === "denied") return deniedMessage(name, await server.user());
+  return (await lacksLock(server, config, await grantsOf(server))) ? server.missingLockMessage() : undefined;
+}
+
+const deniedMessage = (name: string, user: string): string =>
+  `The user may not read ${name}. GRANT SELECT ON ${name} TO ${user};`;
+
+const grantsOf = async (server: Database): Promise<string> =>
+  (await server.query("SHOW GRANTS")).flatMap((row) => Object.values(row)).join("\n");
+
+async function lacksLock(server: Database, config: MysqlSettings, grants: string): Promise<boolean> {
+  if (server.flavor === "mariadb" || config["snapshot.locking.mode"].toLowerCase() === "none") return false;
+  return (
+    !/RELOAD|FLUSH_TABLES|LOCK TABLES|ALL PRIVILEGES/.test(grants) && (await server.variable("gtid_mode")) !== "ON"
+  );
 }
 
 async function serverErrors(server: Database, config: MysqlSettings): Promise<readonly string[]> {
@@ -28,10 +56,12 @@ async function serverErrors(server: Database, config: MysqlSettings): Promise<re
     const value = await server.variable(name);
     if (value.toUpperCase() !== required)
       errors.push(
-        isMysql ? `${name} is ${value}. SET PERSIST ${name} = '${required}'; changes it.` : `${name} is ${value}. SET GLOBAL ${name} = '${required}'; changes it, and the server's configuration file keeps it.`,
+        isMysql
+          ? `${name} is ${value}. SET PERSIST ${name} = '${required}'; changes it.`
+          : `${name} is ${value}. SET GLOBAL ${name} = '${required}'; changes it, and the server's configuration file keeps it.`,
       );
   }
-  const grants = (await server.query("SHOW GRANTS")).flatMap((row) => Object.values(row)).join("\n");
+  const grants = await grantsOf(server);
   if (isMysql) errors.push(...(await mysqlErrors(server, config, grants)));
   if (config["snapshot.mode"] === "initial_only") return errors;
   const [replicating] = await server.query("SHOW GLOBAL STATUS LIKE 'Slaves_running'");
@@ -47,9 +77,7 @@ const hasGlobal = (grants: string, privilege: string): boolean =>
 
 async function mysqlErrors(server: Database, config: MysqlSettings, grants: string): Promise<readonly string[]> {
   const errors: string[] = [];
-  const needsLock = takesSnapshots(config) && config["snapshot.locking.mode"].toLowerCase() !== "none";
-  const mayLock = /RELOAD|FLUSH_TABLES|LOCK TABLES|ALL PRIVILEGES/.test(grants);
-  if (needsLock && !mayLock && (await server.variable("gtid_mode")) !== "ON")
+  if (takesSnapshots(config) && (await lacksLock(server, config, grants)))
     errors.push(await server.missingLockMessage());
   if (!hasGlobal(grants, "(?:REPLICATION CLIENT|SUPER)"))
     return [
@@ -61,7 +89,9 @@ async function mysqlErrors(server: Database, config: MysqlSettings, grants: stri
   const updates = (await server.variable("log_replica_updates")) || (await server.variable("log_slave_updates"));
   const channels = () => server.query("SHOW REPLICA STATUS").catch(() => server.query("SHOW SLAVE STATUS"));
   if (updates !== "ON" && (await channels()).length > 0)
-    errors.push("The server is a replica whose binlog lacks the replicated changes. Start it with log_replica_updates.");
+    errors.push(
+      "The server is a replica whose binlog lacks the replicated changes. Start it with log_replica_updates.",
+    );
   const status = await server.binlogStatus();
   const [only = [], ignored = []] = [status.Binlog_Do_DB, status.Binlog_Ignore_DB].map((list) =>
     list ? String(list).split(",") : [],
@@ -71,7 +101,9 @@ async function mysqlErrors(server: Database, config: MysqlSettings, grants: stri
     .filter(isTableCaptured(config))
     .find(({ database }) => (only.length > 0 ? !only.includes(database) : ignored.includes(database)));
   if (unlogged !== undefined)
-    errors.push(`The binlog lacks the database ${unlogged.database}. Start the server without binlog-do-db and binlog-ignore-db.`);
+    errors.push(
+      `The binlog lacks the database ${unlogged.database}. Start the server without binlog-do-db and binlog-ignore-db.`,
+    );
   return errors;
 }
 
@@ -82,10 +114,7 @@ async function tableErrors(server: Database, config: MysqlSettings): Promise<rea
   const tables = (await readTables(server)).filter((table) => isRead(table));
   const errors: SettingError[] = [];
   const user = await server.user();
-  const denied = (name: string): SettingError => ({
-    setting,
-    message: `The user may not read ${name}. GRANT SELECT ON ${name} TO ${user};`,
-  });
+  const denied = (name: string): SettingError => ({ setting, message: deniedMessage(name, user) });
   if (takesSnapshots(config)) {
     for (const table of tables.slice(0, checkedTablesMax))
       if ((await server.access(table)) === "denied") errors.push(denied(fullName(table)));

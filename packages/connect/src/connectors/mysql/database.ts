@@ -41,8 +41,8 @@ const binaryType = /^(?:bit|binary|varbinary|vector|(?:tiny|medium|long)?blob)\b
 /** The stream counts rows, whatever their size. */
 const waitingRowsMax = 16;
 const [tableDenied, columnDenied] = [1142, 1143];
-/** The server's codes for invalid names of databases and tables, and for tables that do not exist. */
-const missingCodes: ReadonlySet<unknown> = new Set([1102, 1103, 1109, 1146]);
+/** The server's codes for invalid names of databases and tables, and for those that do not exist. */
+const missingCodes: ReadonlySet<unknown> = new Set([1049, 1102, 1103, 1109, 1146]);
 
 export class Database implements AsyncDisposable {
   readonly flavor: Flavor;

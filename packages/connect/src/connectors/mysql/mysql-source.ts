@@ -1,6 +1,6 @@
 /** The connectors `mysql` and `mariadb`: rows of their databases and all their changes, in Debezium's envelope. */
 import { type SourceContext, source } from "../../connector/index.ts";
-import { validateSettings } from "./checks.ts";
+import { checkSnapshotRequest, validateSettings } from "./checks.ts";
 import { Database } from "./database.ts";
 import { readDatabase } from "./reading/database-reading.ts";
 import { addressOf, type Flavor, productNames, settingDefinitions, settingRules } from "./settings.ts";
@@ -13,6 +13,10 @@ export const binlogSource = (flavor: Flavor, version: string) =>
     async check({ config }) {
       await using database = await Database.open(addressOf(config), flavor);
       return await validateSettings(database, config);
+    },
+    async checkSnapshotRequest({ config }, table) {
+      await using database = await Database.open(addressOf(config), flavor);
+      return await checkSnapshotRequest(database, config, table);
     },
     async *read(context: SourceContext<typeof settingDefinitions>) {
       await using database = await Database.open(addressOf(context.config), flavor);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { printType } from "@samsa/values";
 import { typeOfSchema } from "../../connector/types.ts";
 import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
-import { withGtid } from "./gtids.ts";
+import { emptyGtidSet, hasMoreGtids, withGtid } from "./gtids.ts";
 import { type BinlogIdentity, initialPosition, offsetOf, positionOf } from "./position.ts";
 import { columnCodec, type MysqlValueModes } from "./records/column-codec.ts";
 
@@ -104,10 +104,34 @@ test("a Galera cluster with another UUID is detected as a different server; anot
       variable: async (name: string) => (name === "wsrep_on" ? "ON" : "1"),
     };
     const open = () => ({ next: async () => ({ event: { timestampMs } }), stop() {} });
-    return verifyBinlogIdentity(database as never, open as never, { identity: stored, gtids: "" }, (text) => differences.push(text));
+    return verifyBinlogIdentity(database as never, open as never, { identity: stored, gtids: "" }, (text) =>
+      differences.push(text),
+    );
   };
   const stored = await check("a1", 2, await check("a1", 1));
   assert.equal(differences.length, 0);
   await check("b2", 3, stored);
   assert.match(differences.join(), /b2 has replaced a1/);
+});
+
+test("a GTID set of MySQL grows with tags, and a file position never becomes an incomplete set", () => {
+  const uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+  assert.equal(withGtid(withGtid(emptyGtidSet, `${uuid}:1`), `${uuid}:ops:1`), `${uuid}:1:ops:1`);
+  assert.deepEqual([withGtid("", `${uuid}:7`), withGtid(`${uuid}:1-6`, "")], ["", ""]);
+  assert.equal(hasMoreGtids(`${uuid}:1-3`, `${uuid}:1:3-9`), true);
+  assert.equal(hasMoreGtids(`${uuid}:1-3`, `${uuid}:1-9`), false);
+  assert.equal(hasMoreGtids(`${uuid}:1`, emptyGtidSet), true);
+});
+
+test("an offset within a transaction of MySQL has Debezium's fields, and Samsa resumes by its own row count", () => {
+  const position = { ...initialPosition({ file: "binlog.000001", pos: 4, gtids: emptyGtidSet }), rows: 5 };
+  const offset = offsetOf({ ...position, forDebezium: { event: 4, row: 2 } }, 0);
+  assert.deepEqual([offset.event, offset.row, offset.gtids], [4, 2, ""]);
+  assert.deepEqual(positionOf(offset)?.position, position);
+});
+
+test("binary JSON that is truncated, cyclic or of an unknown type is refused", () => {
+  assert.equal(read("json", Buffer.from("0b000000000000f03f", "hex")), "1.0");
+  for (const hex of ["0c0561", "0201000700020000", "0d"])
+    assert.throws(() => read("json", Buffer.from(hex, "hex")), /cannot be decoded/, hex);
 });

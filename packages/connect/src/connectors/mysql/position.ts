@@ -68,7 +68,9 @@ export function positionOf(offset: SourceOffset | undefined): StoredPosition | u
   const isForeign = offset.samsa_prepared === undefined;
   const position: Position = {
     ...{ file, pos, gtids: typeof gtids === "string" ? gtids || (isForeign ? "" : emptyGtidSet) : "" },
-    ...(typeof event === "number" && rows === undefined ? { rows: Number(row ?? 0), events: event } : { rows: Number(rows ?? 0) }),
+    ...(typeof event === "number" && rows === undefined
+      ? { rows: Number(row ?? 0), events: event }
+      : { rows: Number(rows ?? 0) }),
     ...(typeof offset.samsa_binlog === "string" ? { identity: JSON.parse(offset.samsa_binlog) as BinlogIdentity } : {}),
     prepared: listIn(offset.samsa_prepared),
     isTakenOver: isForeign ? !isInSnapshot : offset.samsa_taken_over === true,

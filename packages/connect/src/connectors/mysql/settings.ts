@@ -163,8 +163,8 @@ export const settingRules: SettingRules = {
   refusedUnless: { ...debeziumDefaults, "include.query": "false", "table.ignore.builtin": "true" },
   refused: {
     "provide.transaction.metadata": "The transaction metadata topic is not supported.",
-    "incremental.snapshot.*": "Ad hoc snapshots are not supported.",
-    "signal.data.collection": "Ad hoc snapshots are not supported.",
+    "incremental.snapshot.*": "Signals are not supported. samsa connect snapshot reads a table again.",
+    "signal.data.collection": "Signals are not supported. samsa connect snapshot reads a table again.",
     "snapshot.select.statement.overrides*": "Snapshots read whole tables.",
     "include.query": "Statements are not written.",
     "database.ssl.*":

@@ -1,11 +1,14 @@
 /** The connector `postgresql`: rows of a PostgreSQL database and all their changes, in Debezium's envelope. */
 import { type ConnectorContext, type SourceContext, source } from "../../connector/index.ts";
+import { snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
+import { listTables, tableText } from "./catalog/table-catalog.ts";
 import { validateSettings } from "./checks.ts";
 import { type Address, withCertificates } from "./connections/address.ts";
 import { Database } from "./connections/database.ts";
 import { PostgresSourceRun } from "./reading/database-reading.ts";
 import { cleanUp } from "./replication/clean-up.ts";
-import { addressOf, settingDefinitions, settingRules } from "./settings.ts";
+import { addressOf, isTableCaptured, settingDefinitions, settingRules } from "./settings.ts";
+import { missingReadPrivilegeMessage } from "./table-problems.ts";
 
 const addressIn = (context: ConnectorContext<typeof settingDefinitions>): Promise<Address> =>
   withCertificates(addressOf(context.config), context);
@@ -23,6 +26,14 @@ export const postgresqlSource = (version: string) =>
       const address = await addressIn(context);
       await using database = await Database.open(address, context.name);
       yield* new PostgresSourceRun(context, { database, address, version }).run();
+    },
+    async checkSnapshotRequest(context, name) {
+      const address = await addressIn(context);
+      await using database = await Database.open(address, context.name);
+      const tables = (await listTables(database)).filter(isTableCaptured(context.config));
+      const table = tables.find((each) => tableText(each) === name);
+      const problem = snapshotRequestProblem(context.config["snapshot.mode"], name, tables.map(tableText));
+      return problem ?? (table && missingReadPrivilegeMessage(table, address.user));
     },
     /** A slot that nobody reads would keep the database's log until its disk is full. */
     async remove(context) {

@@ -1,4 +1,4 @@
-/** What connectors and tasks do, and how to pause, stop and restart them. */
+/** What connectors and tasks do, how to pause, stop and restart them, and requests for snapshots. */
 import { ConnectError, type TargetState } from "@samsa/connect";
 import { accepted, type ConnectCall, noContent, ok, type RegisterRoutes } from "../call.ts";
 import { connectorInfoOf, statusOf } from "./connector-responses.ts";
@@ -27,6 +27,13 @@ export const serveStates: RegisterRoutes = (route) => {
     };
     const tasks = before?.tasks.map((task) => (includeTasks ? restarting(task) : task));
     return { status: 202, body: before && { ...before, connector: restarting(before.connector), tasks } };
+  });
+  route("POST", "/connectors/:name/snapshots", async ({ worker, name, body }) => {
+    const { table, truncate = true } = body;
+    if (typeof table !== "string" || typeof truncate !== "boolean")
+      throw new ConnectError(400, 'A snapshot request has the form {"table": "public.orders", "truncate": true}');
+    await worker.requestSnapshot(name, { table, truncate });
+    return { status: 202, body: { table, state: worker.connector(name).target } };
   });
   route("GET", "/connectors/:name/tasks", async ({ worker, name }) => {
     const { tasks } = worker.connector(name);

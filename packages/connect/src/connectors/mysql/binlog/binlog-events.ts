@@ -27,7 +27,13 @@ type Content =
   | { readonly type: "unknown"; readonly code: number }
   | { readonly type: "rotate"; readonly file: string; readonly pos: number }
   /** `isStandalone`: one statement follows, without a commit. `xid`: the id of an XA transaction. */
-  | { readonly type: "begin"; readonly gtid: string; readonly isStandalone: boolean; readonly xid: string | undefined; readonly writer?: TransactionWriter }
+  | {
+      readonly type: "begin";
+      readonly gtid: string;
+      readonly isStandalone: boolean;
+      readonly xid: string | undefined;
+      readonly writer?: TransactionWriter;
+    }
   /** `problem` continues "Rows of TABLE". */
   | { readonly type: "undecodable"; readonly table: TableName; readonly problem: string }
   | { readonly type: "statement"; readonly statement: Statement }
@@ -107,8 +113,7 @@ export class EventDecoder {
         this.#learn(event as TableMapEvent, body);
         return { type: "harmless" };
       default:
-        if (isRowsCode(code))
-          return this.#rowsOf(code, event as unknown as RowsEvent);
+        if (isRowsCode(code)) return this.#rowsOf(code, event as unknown as RowsEvent);
         return harmlessCodes.has(code) ? { type: "harmless" } : { type: "unknown", code };
     }
   }

@@ -96,7 +96,8 @@ function columnsOf(event: TableMapEvent, types: Buffer, nullable: Buffer): Colum
   return event.buildColumnSchemas().map(({ COLUMN_NAME: name, COLUMN_TYPE: text, ENUM_VALUES, SET_VALUES }, at) => ({
     name,
     type: {
-      text: types[at] === vectorType ? "vector" : /^(?:date)?time/.test(text) ? (stored?.[at]?.COLUMN_TYPE ?? text) : text,
+      text:
+        types[at] === vectorType ? "vector" : /^(?:date)?time/.test(text) ? (stored?.[at]?.COLUMN_TYPE ?? text) : text,
       labels: ENUM_VALUES ?? SET_VALUES ?? [],
     },
     isNullable: (nullable.readUInt8(at >> 3) & (1 << (at % 8))) !== 0,
@@ -136,7 +137,11 @@ interface TableMapHead {
 export function readTableMapHead(body: Buffer): TableMapHead {
   const reader = new BodyReader(body, tableIdAndFlagsBytes);
   // The names end with a zero.
-  const name = (): string => reader.bytes(reader.byte() + 1).toString().slice(0, -1);
+  const name = (): string =>
+    reader
+      .bytes(reader.byte() + 1)
+      .toString()
+      .slice(0, -1);
   const table = { database: name(), table: name() };
   const types = reader.bytes(reader.number());
   // The parameters of the types.
@@ -147,7 +152,11 @@ export function readTableMapHead(body: Buffer): TableMapHead {
   return { table, types, nullable, fields, hasColumnNames: fields.has(columnNames) };
 }
 
-function collationsOf(fields: TableMapHead["fields"], types: readonly number[], flavor: Flavor): (number | undefined)[] {
+function collationsOf(
+  fields: TableMapHead["fields"],
+  types: readonly number[],
+  flavor: Flavor,
+): (number | undefined)[] {
   const collations: (number | undefined)[] = types.map(() => undefined);
   for (const [field, bytes] of fields) {
     const reader = new BodyReader(bytes, 0);

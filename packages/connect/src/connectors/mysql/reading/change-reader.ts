@@ -4,12 +4,13 @@
  * Invariants: each change is written once and in the order of the commits; an offset in a transaction says how many of
  * its rows are written; a change that cannot be written stops the connector before the position moves past it.
  */
-import { ConfigurationRefused } from "../../../connector/index.ts";
+import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
 import type { CommittedTransactions, TransactionEvent } from "../binlog/committed-transactions.ts";
 import { unknownEvent } from "../binlog/event-groups.ts";
 import type { Statement, TableName } from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
 import { fullName, readColumns } from "../catalog.ts";
+import { hasMoreGtids } from "../gtids.ts";
 import { type BinlogPosition, isAtOrAfter, isSamePosition, resetOffsetsHint } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
 import { mappingOfTable, type TableMapping } from "../records/table-shape.ts";
@@ -17,11 +18,13 @@ import { takesSnapshots } from "../settings.ts";
 import { layoutOfBinlogTable } from "./logged-shapes.ts";
 import { StatementWriteDetector } from "./logged-writes.ts";
 import type { SourceBatches, SourceRun } from "./reading.ts";
-import { hasMoreGtids } from "../gtids.ts";
 import type { SnapshotStart } from "./snapshot-start.ts";
 
 /** While no table that is read changes, the position is committed so often, so that it does not become too old. */
 const idleCommitMs = 10_000;
+const requestPollMs = 500;
+/** So many transactions are read between two batches of a snapshot. */
+const waitingStepsMax = 2000;
 
 export interface SourceServerInfo {
   readonly id: number;
@@ -50,10 +53,23 @@ export class ChangeReader {
     this.#yieldedMs = reading.context.clock.monotonicMs();
   }
 
-  /** Ends when the tables have changed. */
-  async *follow(): SourceBatches {
-    while (!this.haveTablesChanged) yield* this.#step();
+  /** Ends when the tables have changed, or returns the snapshots that users have requested. */
+  async *follow(): SourceBatches<readonly SnapshotRequest[]> {
+    const { context } = this.#reading;
+    let requests: readonly SnapshotRequest[] = [];
+    for (let polledMs = Number.NEGATIVE_INFINITY; !this.haveTablesChanged; yield* this.#step()) {
+      if (context.clock.monotonicMs() - polledMs < requestPollMs) continue;
+      polledMs = context.clock.monotonicMs();
+      requests = context.takeSnapshotRequests?.() ?? [];
+      if (requests.length > 0) break;
+    }
     yield this.#reading.batch();
+    return requests;
+  }
+
+  /** Writes the transactions that have arrived, and does not wait for more. */
+  async *followWaiting(): SourceBatches {
+    for (let step = 0; step < waitingStepsMax && this.#transactions.hasWaiting; step++) yield* this.#step();
   }
 
   /** Ends exactly at the position, which is one of this server. Returns the tables that were created on the way. */
@@ -141,7 +157,16 @@ export class ChangeReader {
 
   #originOf({ event, gtid, writer, file, pos }: TransactionEvent, row: number): ChangeOrigin {
     const { serverId = this.#server.id, threadId = null } = writer ?? {};
-    return { snapshot: "false", timestampMs: event.timestampMs, serverId, threadId, gtid: gtid || null, file, pos, row };
+    return {
+      snapshot: "false",
+      timestampMs: event.timestampMs,
+      serverId,
+      threadId,
+      gtid: gtid || null,
+      file,
+      pos,
+      row,
+    };
   }
 
   async *#statement(statement: Statement, at: TransactionEvent): SourceBatches {

@@ -19,11 +19,12 @@ import {
 } from "../catalog.ts";
 import type { Database } from "../database.ts";
 import { initialPosition, positionOf, type StoredPosition } from "../position.ts";
-import { beginLaterSnapshot, beginSnapshot, type SnapshotStart } from "./snapshot-start.ts";
 import { isTableCaptured, productNames, takesSnapshots } from "../settings.ts";
 import { ChangeReader } from "./change-reader.ts";
 import { type MysqlSourceContext, type SourceBatches, SourceRun, topicPrefixOf } from "./reading.ts";
+import { writeRequestedSnapshot } from "./requested-snapshot.ts";
 import { writeSnapshot } from "./snapshot.ts";
+import { beginLaterSnapshot, beginSnapshot, type SnapshotStart } from "./snapshot-start.ts";
 
 /** A larger transaction is read twice. */
 const heldBytesMax = 32 * 1024 * 1024;
@@ -37,7 +38,12 @@ export async function* readDatabase(context: MysqlSourceContext, database: Datab
   const isRead = isTableCaptured(context.config);
   const tables = takesSnapshots(context.config) ? () => listTables({ database, isRead }) : undefined;
   const start = stored ?? (await beginSnapshot(context, database, tables));
-  const reading = new SourceRun(context, database, version, "position" in start ? start.position : initialPosition(start));
+  const reading = new SourceRun(
+    context,
+    database,
+    version,
+    "position" in start ? start.position : initialPosition(start),
+  );
   // The server would refuse the GTIDs.
   if (database.flavor === "mysql" && (await database.variable("gtid_mode")) !== "ON")
     reading.position = { ...reading.position, gtids: "" };
@@ -89,7 +95,7 @@ async function* readRowsAndChanges(reading: SourceRun, start: StoredPosition | S
     for (;;) {
       if (yield* updateTables(reading, changes, transactions)) await checkBinlog();
       if (isSnapshotOnly) return;
-      yield* changes.follow();
+      for (const request of yield* changes.follow()) yield* writeRequestedSnapshot(reading, changes, request);
     }
   } catch (error) {
     if (ConfigurationRefused.is(error)) yield* commit(reading);
@@ -99,7 +105,10 @@ async function* readRowsAndChanges(reading: SourceRun, start: StoredPosition | S
   }
 }
 
-async function listTables({ database, isRead }: Pick<SourceRun, "database" | "isRead">): Promise<readonly CatalogTable[]> {
+async function listTables({
+  database,
+  isRead,
+}: Pick<SourceRun, "database" | "isRead">): Promise<readonly CatalogTable[]> {
   return (await readTables(database)).filter((table) => isRead(table));
 }
 
@@ -153,8 +162,7 @@ async function* updateTables(
   const gone = [...reading.tables.keys()].filter((name) => !current.has(name));
   if (gone.length === 0 && reading.position.unfinished.length === 0) return false;
   const isSnapshotNeeded = reading.position.unfinished.length > 0;
-  const unfinished = tables.filter((table) => reading.position.unfinished.includes(fullName(table)));
-  const end = await beginLaterSnapshot(reading, reading.database, isSnapshotNeeded ? async () => unfinished : undefined);
+  const end = await beginLaterSnapshot(reading, reading.database, isSnapshotNeeded ? async () => tables : undefined);
   if (!isSnapshotNeeded) await reading.database.query("ROLLBACK");
   const created = yield* changes.catchUp(end);
   // Until here, their changes needed the roles of their columns.

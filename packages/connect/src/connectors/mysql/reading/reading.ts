@@ -63,7 +63,15 @@ export class SourceRun {
     const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
     const { "tombstones.on.delete": hasTombstones, "max.batch.size": batchRecordsMax } = config;
     const addDifference = (text: string): void => this.status.addDifference(text);
-    const settings = { version, flavor: database.flavor, prefix, hasTombstones, skipped, batchRecordsMax, addDifference };
+    const settings = {
+      version,
+      flavor: database.flavor,
+      prefix,
+      hasTombstones,
+      skipped,
+      batchRecordsMax,
+      addDifference,
+    };
     this.records = new ChangeRecords(settings, () => clock.nowMs());
     this.#known = new KnownTables(context, prefix);
     this.tables = new Map(this.#known.tables);

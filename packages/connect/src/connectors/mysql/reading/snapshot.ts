@@ -2,9 +2,10 @@
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { hasEarlierRows } from "../../debezium/earlier-rows.ts";
 import { type CatalogTable, fullName, readColumns } from "../catalog.ts";
-import type { SnapshotStart } from "./snapshot-start.ts";
-import { mappingOfTable } from "../records/table-shape.ts";
+import type { ChangeOrigin } from "../records/change-records.ts";
+import { mappingOfTable, type TableMapping } from "../records/table-shape.ts";
 import type { SourceBatches, SourceRun } from "./reading.ts";
+import type { SnapshotStart } from "./snapshot-start.ts";
 
 /** `at`: the snapshot's position. */
 export async function* writeSnapshot(
@@ -31,27 +32,18 @@ export async function* writeSnapshot(
   yield* reading.storeTables();
 }
 
-async function* writeTable(reading: SourceRun, table: CatalogTable, { file, pos, isExact }: SnapshotStart): SourceBatches {
+async function* writeTable(reading: SourceRun, table: CatalogTable, start: SnapshotStart): SourceBatches {
   const { database, records, context } = reading;
   const name = fullName(table);
   const columns = await readColumns(database, table);
   const shape = mappingOfTable(table, columns, table.roles, reading.shapeSettings);
   reading.noteKey(shape);
-  const timestampMs = context.clock.nowMs();
-  const origin = { snapshot: "true", timestampMs, serverId: 0, threadId: null, gtid: null, file, pos, row: 0 } as const;
+  const origin = snapshotOrigin(reading, start);
   const { begun } = reading.position;
-  if (shape.keySchema === undefined) {
-    // Without a key, a sink cannot tell that it already has a row.
-    if (begun.includes(name) || (await hasEarlierRows(context, shape.topic))) records.addTruncate(shape, origin);
-    if (!table.isTransactional)
-      reading.status.addDifference(
-        `${name} has neither transactions nor a key, so rows that have changed during its snapshot are doubled. Add a primary key and reset the offsets.`,
-      );
-    else if (!isExact)
-      reading.status.addDifference(
-        `${name} has no key, and its snapshot had no lock, so rows that have changed while it began are doubled. Add a primary key, or grant RELOAD, and take another snapshot.`,
-      );
-  }
+  // Without a key, a sink cannot tell that it already has a row.
+  if (shape.keySchema === undefined && (begun.includes(name) || (await hasEarlierRows(context, shape.topic))))
+    records.addTruncate(shape, origin);
+  reportDoubledRows(reading, table, shape, start);
   reading.position = { ...reading.position, begun: [...new Set([...begun, name])] };
   let rows = 0;
   for await (const row of database.rows(table, columns)) {
@@ -62,4 +54,28 @@ async function* writeTable(reading: SourceRun, table: CatalogTable, { file, pos,
     context.signal.throwIfAborted();
   }
   context.logger.info(`The rows of ${name} are read`, { rows });
+}
+
+export function snapshotOrigin({ context }: SourceRun, { file, pos }: SnapshotStart): ChangeOrigin {
+  const timestampMs = context.clock.nowMs();
+  return { snapshot: "true", timestampMs, serverId: 0, threadId: null, gtid: null, file, pos, row: 0 };
+}
+
+/** Changes that a snapshot already has are harmless only with a key. */
+export function reportDoubledRows(
+  { status }: SourceRun,
+  table: CatalogTable,
+  shape: TableMapping,
+  start: SnapshotStart,
+): void {
+  const name = fullName(table);
+  if (shape.keySchema !== undefined) return;
+  if (!table.isTransactional)
+    status.addDifference(
+      `${name} has neither transactions nor a key, so rows that have changed during its snapshot are doubled. Add a primary key and reset the offsets.`,
+    );
+  else if (!start.isExact)
+    status.addDifference(
+      `${name} has no key, and its snapshot had no lock, so rows that have changed while it began are doubled. Grant RELOAD, allow locks in snapshot.locking.mode, and request another snapshot.`,
+    );
 }

@@ -39,6 +39,8 @@ export class ChangeRecords {
   readonly #nowMs: () => number;
   #records: SourceRecord[] = [];
   #bytes = 0;
+  /** The keys that have changed since the running snapshot of a table began. */
+  #changed: (Pick<TableMapping, "database" | "table"> & { readonly keys: Set<string> }) | undefined;
 
   constructor(settings: RecordSettings, nowMs: () => number) {
     this.#settings = settings;
@@ -57,11 +59,26 @@ export class ChangeRecords {
     return records;
   }
 
+  /** Until `endTracking`, rows of this table's snapshot are skipped if a change has outdated them. */
+  trackChangedKeys({ database, table }: TableMapping): ReadonlySet<string> {
+    this.#changed = { database, table, keys: new Set() };
+    return this.#changed.keys;
+  }
+
+  endTracking(): void {
+    this.#changed = undefined;
+  }
+
   add(shape: TableMapping, before: Row | null, after: Row | null, origin: ChangeOrigin): void {
     const old = written(shape, before, this.#settings);
     const row = written(shape, after, this.#settings);
     const operation = old === null ? "c" : row === null ? "d" : "u";
     if (origin.snapshot === "false" && this.#settings.skipped.has(operation)) return;
+    if (this.#changed?.table === shape.table && this.#changed.database === shape.database) {
+      const { keys } = this.#changed;
+      if (origin.snapshot === "false") for (const each of [old, row]) each && keys.add(keyText(shape, each));
+      else if (row !== null && keys.size > 0 && keys.has(keyText(shape, row))) return;
+    }
     this.#records.push(...this.#of(shape, old, row, origin));
     this.#bytes += valueBytes(old) + valueBytes(row);
   }

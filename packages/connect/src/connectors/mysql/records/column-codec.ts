@@ -130,7 +130,12 @@ const jsonCodec: ColumnCodec = {
 };
 
 const vectorCodec: ColumnCodec = {
-  schema: { type: "array", items: { type: "float", optional: false }, name: "io.debezium.data.FloatVector", version: 1 },
+  schema: {
+    type: "array",
+    items: { type: "float", optional: false },
+    name: "io.debezium.data.FloatVector",
+    version: 1,
+  },
   sqlType: "real[]",
   read(value) {
     const bytes = value as Buffer;

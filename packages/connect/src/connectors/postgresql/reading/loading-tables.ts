@@ -85,7 +85,7 @@ export class TablesInSnapshot {
     else if (known.attempt !== undefined) known.attempt.isOutdated = true;
   }
 
-  /** The table's key was redefined, so its next snapshots begin with a truncate record. */
+  /** The table's key was redefined, or a user has requested it: its next snapshots begin with a truncate record. */
   markRekeyed(table: TableName): void {
     const loading = this.#tables.get(tableText(table));
     if (loading !== undefined) loading.isRekeyed = true;

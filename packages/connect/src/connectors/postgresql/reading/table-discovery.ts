@@ -4,11 +4,16 @@
  * Invariant: a table is only stored as known if its topic has all its rows, or if it is listed as unfinished. A table
  * whose rows or changes cannot be read is named in the connector's status.
  */
-import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../../connector/index.ts";
-import { partitionsOf } from "../../../connector/topic-records.ts";
-import { isCompacted } from "../../debezium/earlier-rows.ts";
+import {
+  ConfigurationRefused,
+  type SnapshotRequest,
+  type SourceBatch,
+  type SourceContext,
+} from "../../../connector/index.ts";
+import { acceptsTruncate } from "../../debezium/earlier-rows.ts";
 import { topicName } from "../../debezium/envelope-schema.ts";
 import { KnownTables } from "../../debezium/known-tables.ts";
+import { droppedRequestMessage, truncatesBeforeRows } from "../../debezium/requested-snapshots.ts";
 import { keyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
 import type { SourceStatus } from "../../source-status.ts";
 import {
@@ -111,6 +116,7 @@ export class TableDiscovery {
   /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
   async *run(position: () => SourceBatch, { isFirst } = { isFirst: false }): AsyncGenerator<SourceBatch> {
     const { loading, status } = this.#options;
+    const requests = new Map(this.#context.takeSnapshotRequests?.().map((request) => [request.table, request]));
     const { states, publisher, existing } = await this.#read();
     if (!isFirst) this.#reportRemovedRows(states, existing);
     const unfinished = loading.unfinished.join();
@@ -132,7 +138,9 @@ export class TableDiscovery {
       const mark = { ...fingerprintOf(state, earlier), customKey };
       this.#remember(table, mark, published);
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
-      const cause = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
+      const request = requests.get(name);
+      const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
+      const cause = found ?? (request && "it was requested");
       if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
         if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
@@ -141,7 +149,8 @@ export class TableDiscovery {
       const canTruncate = hasNewKey && cause !== undefined && (await this.#canTruncate(table, mark));
       if (hasNewKey && !canTruncate) status.addDifference(redefinedKeyMessage(table));
       if (hasNewKey && mark.key.length + customKey.length === 0) status.addDifference(droppedKeyMessage(table));
-      const isRekeyed = canTruncate || (earlier?.isRekeyed === true && loading.has(table));
+      const isTruncateRequested = request !== undefined && (await this.#canTruncate(table, mark, request));
+      const isRekeyed = canTruncate || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
       readable.push(table);
       if (cause !== undefined) {
@@ -158,22 +167,27 @@ export class TableDiscovery {
     const hasKey = (table: TableName): number => Math.sign(marks.get(tableText(table))?.key.length ?? 0);
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
     status.setProblems(problems);
+    for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedRequestMessage(name));
     yield* status.store();
     if (isFirst || loading.unfinished.join() !== unfinished) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
+    // The tables are stored as unfinished.
+    for (const { completion } of requests.values()) yield completion;
     const gone = loading.unfinished.filter((name) => !marks.has(name));
     for (const name of gone) loading.forget(name);
     if (gone.length > 0) yield position();
   }
 
-  /** A truncate record has no key, so a compacted topic refuses it, and it has no order with rows in other partitions. */
-  async #canTruncate(table: TableName, { key, customKey = [] }: TableFingerprint): Promise<boolean> {
+  /** `request`: undefined if the table's key was redefined. */
+  async #canTruncate(
+    table: TableName,
+    { key, customKey = [] }: TableFingerprint,
+    request?: SnapshotRequest,
+  ): Promise<boolean> {
     if (key.length + customKey.length === 0) return true;
     const { kafka, config, name } = this.#context;
     const topic = topicName(`${topicPrefix(config, name)}.${tableText(table)}`);
-    const { length } = await partitionsOf(kafka, topic);
-    // Without that topic, transforms route the records to an unknown one.
-    return length === 1 && !(await isCompacted(kafka, topic));
+    return request === undefined ? acceptsTruncate(kafka, topic) : truncatesBeforeRows(this.#context, request, topic);
   }
 
   /** PostgreSQL sends no changes for the rows of a table or partition that is dropped or detached. */

@@ -1,5 +1,5 @@
 /**
- * An application works with MariaDB while the database, the worker and the broker are killed in turn. In the end each
+ * An application works with MariaDB or MySQL while the database, the worker and the broker are killed in turn. In the end each
  * topic has every change once, in order.
  *
  * 6 kills by default; `SAMSA_CONNECT_KILLS=50` for more.
@@ -13,22 +13,22 @@ import type { Connection, RowDataPacket } from "mysql2/promise";
 import { RunningCluster } from "../cluster/running-cluster.ts";
 import { RestartedProgram } from "../our-client/restarted-program.ts";
 import { freePorts, samsaCommand } from "../targets.ts";
+import { BinlogServer, flavor } from "./binlog-server.ts";
 import { ChangeHistory } from "./change-history.ts";
-import { MariadbServer } from "./mariadb-server.ts";
 
 const kills = Number(process.env.SAMSA_CONNECT_KILLS ?? 6);
 const writers = 3;
 const lastRow = -1;
 const patienceMs = 240_000;
 
-let database: MariadbServer;
+let database: BinlogServer;
 let cluster: RunningCluster;
 let kafka: Kafka;
 let worker: RestartedProgram;
 let connectUrl: string;
 
 before(async () => {
-  database = await MariadbServer.start();
+  database = await BinlogServer.start();
   cluster = await RunningCluster.start({ nodes: 1 });
   kafka = new Kafka({ brokers: cluster.bootstrap });
   const [port = 0] = await freePorts(1);
@@ -70,6 +70,7 @@ class Load {
     while (this.isRunning) {
       try {
         connection ??= await database.connect("shop");
+        if (flavor === "mysql") await connection.query(`SET binlog_transaction_compression = ${randomInt(2)}`);
         await connection.beginTransaction();
         const table = this.tables[randomInt(this.tables.length)];
         // Some transactions are larger than a batch of the connector.
@@ -96,7 +97,7 @@ class Load {
 
 async function whenAdded(): Promise<void> {
   const endMs = Date.now() + patienceMs;
-  const body = JSON.stringify({ "connector.class": "mariadb", url: database.url("shop") });
+  const body = JSON.stringify({ "connector.class": flavor, url: database.url("shop") });
   const headers = { "content-type": "application/json" };
   for (;;) {
     const response = await fetch(`${connectUrl}/connectors/shop/config`, { method: "PUT", headers, body }).catch(
@@ -108,7 +109,7 @@ async function whenAdded(): Promise<void> {
   }
 }
 
-test(`every MariaDB change arrives once and in order despite ${kills} kills`, {
+test(`every change of ${flavor} arrives once and in order despite ${kills} kills`, {
   timeout: 1_200_000,
 }, async (context) => {
   const admin = await database.connect();

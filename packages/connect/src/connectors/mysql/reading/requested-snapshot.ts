@@ -1,0 +1,68 @@
+/**
+ * The snapshot of one table on request, while changes continue.
+ *
+ * 1. The binlog is read up to the snapshot's position, so no older change follows its rows.
+ * 2. Later changes are written between the batches of rows, and the snapshot skips the rows that they have changed.
+ *
+ * The request is completed after the last row, so a restart begins the snapshot again.
+ */
+import type { SnapshotRequest } from "../../../connector/index.ts";
+import { droppedRequestMessage, truncatesBeforeRows } from "../../debezium/requested-snapshots.ts";
+import { currentColumnRoles, fullName, readColumns, readTables } from "../catalog.ts";
+import { Database } from "../database.ts";
+import { mappingOfTable } from "../records/table-shape.ts";
+import type { ChangeReader } from "./change-reader.ts";
+import type { SourceBatches, SourceRun } from "./reading.ts";
+import { reportDoubledRows, snapshotOrigin } from "./snapshot.ts";
+import { beginLaterSnapshot } from "./snapshot-start.ts";
+
+/** With more changed keys than this, changes wait until the rows are written. */
+const changedKeysMax = 500_000;
+/** DDL that waits for the snapshot can block a query of the catalog, and the snapshot waits for that query. */
+const lockWaitSeconds = 10;
+
+export async function* writeRequestedSnapshot(
+  reading: SourceRun,
+  changes: ChangeReader,
+  request: SnapshotRequest,
+): SourceBatches {
+  const { context, records, status } = reading;
+  const name = request.table;
+  const table = (await readTables(reading.database)).find((each) => fullName(each) === name && reading.isRead(each));
+  // The run's own connection reads the catalog for the changes.
+  await using database = await Database.open(reading.database.address, reading.database.flavor);
+  const start = table && (await beginLaterSnapshot(reading, database, async () => [table]));
+  if (table === undefined || start === undefined || (await database.access(table)) !== "readable") {
+    status.addDifference(droppedRequestMessage(name));
+    return yield request.completion;
+  }
+  await reading.database.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
+  yield* changes.catchUp(start);
+  const columns = await readColumns(database, table);
+  const roles = currentColumnRoles(table.roles, reading.tables.get(name));
+  const shape = mappingOfTable(table, columns, roles, reading.shapeSettings);
+  const origin = snapshotOrigin(reading, start);
+  reading.noteKey(shape);
+  reportDoubledRows(reading, table, shape, start);
+  if (shape.keySchema === undefined || (await truncatesBeforeRows(context, request, shape.topic)))
+    records.addTruncate(shape, origin);
+  // Only a unique key tells which row a change has outdated.
+  const hasUniqueKey = shape.keySchema !== undefined && reading.shapeSettings.keyColumnsOf(name) === undefined;
+  const changedKeys = hasUniqueKey ? records.trackChangedKeys(shape) : undefined;
+  context.logger.info(`The requested snapshot of ${name} begins`);
+  let rows = 0;
+  for await (const row of database.rows(table, columns)) {
+    records.add(shape, null, row, origin);
+    rows++;
+    if (records.fill < 1) continue;
+    yield reading.batch();
+    context.signal.throwIfAborted();
+    if (changedKeys !== undefined && changedKeys.size < changedKeysMax) yield* changes.followWaiting();
+  }
+  records.endTracking();
+  await reading.database.query("SET lock_wait_timeout = DEFAULT");
+  yield reading.batch();
+  yield* reading.storeTables();
+  yield request.completion;
+  context.logger.info(`The rows of ${name} are read`, { rows });
+}

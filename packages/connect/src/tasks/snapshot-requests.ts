@@ -1,0 +1,33 @@
+/**
+ * Requests for the snapshot of one table. They are stored in `connect-offsets`, so they survive restarts.
+ *
+ * A request and its completion have a source partition each. Workers write the one and the task the other, so a request
+ * that arrives during a snapshot is not overwritten by that snapshot's end.
+ */
+import type { SnapshotRequest, SourcePartition } from "../connector/index.ts";
+import type { RecordToStore } from "../storage/configurations.ts";
+import type { Offsets } from "../storage/offsets.ts";
+
+const requested = "snapshot requested";
+
+export function snapshotRequestRecord(
+  offsets: Offsets,
+  connector: string,
+  { table, truncate, id }: Pick<SnapshotRequest, "table" | "truncate"> & { readonly id: string },
+): RecordToStore {
+  return offsets.record(connector, { samsa: requested, table }, { id, truncate });
+}
+
+/** Returns `takeSnapshotRequests` for one run of a task. */
+export function snapshotRequestsOf(offsets: Offsets, connector: string): () => readonly SnapshotRequest[] {
+  /** The ids of the last requests, by their tables. */
+  const taken = new Map<string, unknown>();
+  return () =>
+    offsets.of(connector).flatMap(({ partition: { samsa, table }, offset: { id, truncate } }) => {
+      if (samsa !== requested || typeof table !== "string" || taken.get(table) === id) return [];
+      taken.set(table, id);
+      const partition: SourcePartition = { samsa: "snapshot accepted", table };
+      if (offsets.get(connector, partition)?.id === id) return [];
+      return [{ table, truncate: truncate === true, completion: { records: [], partition, offset: { id } } }];
+    });
+}

@@ -1,0 +1,37 @@
+/** Checks a request for the snapshot of one table at the source, and stores it for the connector's task. */
+import { readConfiguration } from "../configuration/connector-configuration.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
+import type { ConfiguredConnector } from "../storage/configurations.ts";
+import { snapshotRequestRecord } from "../tasks/snapshot-requests.ts";
+import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
+import { checkMsMax, invalidConfigurationError } from "./check-configuration.ts";
+import type { ConnectorSetup } from "./connector-setup.ts";
+
+/** Rejects with ConnectError. */
+export async function requestSnapshot(
+  setup: ConnectorSetup,
+  { name, config }: ConfiguredConnector,
+  request: { readonly table: string; readonly truncate: boolean },
+): Promise<void> {
+  const configuration = await readConfiguration(config, setup);
+  const { connector, errors, hide } = configuration;
+  if (connector.type !== "source" || connector.checkSnapshotRequest === undefined)
+    throw new ConnectError(
+      400,
+      `${name} is a ${config["connector.class"]} connector, which has no snapshots on request.`,
+    );
+  if (errors.length > 0) throw new ConnectError(400, invalidConfigurationError(errors));
+  const { clock, random } = setup.kafka.cluster.world;
+  const timeout = new AbortController();
+  const timer = clock.setTimer(checkMsMax, () => timeout.abort());
+  const context = connectorContext({ ...setup, configuration, connectorName: name, signal: timeout.signal });
+  const checked = connector.checkSnapshotRequest(context, request.table);
+  const problem = await unlessAborted(timeout.signal, checked, "The request has timed out.")
+    .catch((error: unknown) => {
+      throw new ConnectError(500, `The table could not be checked: ${hide(messageWithCauses(error))}`);
+    })
+    .finally(() => timer.cancel());
+  if (problem !== undefined) throw new ConnectError(400, hide(problem));
+  const id = Buffer.from(random.bytes(8)).toString("hex");
+  await setup.storage.storeOffsets([snapshotRequestRecord(setup.storage.offsets, name, { ...request, id })]);
+}

@@ -1,0 +1,313 @@
+/**
+ * The connectors `mariadb` and `mysql` with other people's sessions, privileges and DDL, and with stored positions.
+ * `SAMSA_CASES` selects cases by a regular expression.
+ */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import type { RowDataPacket } from "mysql2/promise";
+import { BinlogServer, flavor, mysqlVersion } from "./binlog-server.ts";
+import { type Cases, type Fields, keyed, numbers, resetBinlog, Shop } from "./binlog-shop.ts";
+import { eventuallyEquals, statusOf } from "./conditions.ts";
+import { mysqlCases } from "./mysql-cases.ts";
+import { openConnectFixture } from "./workers.ts";
+
+/** A type and up to three values. */
+type Columns = readonly (readonly [type: string, ...values: string[]])[];
+
+const commonColumns: Columns = [
+  ["year", "2155", "0", "1901"],
+  ["tinyint unsigned", "255", "0"],
+  ["smallint", "-32768", "32767"],
+  ["mediumint", "-8388608", "8388607"],
+  ["int unsigned zerofill", "4294967295", "7"],
+  ["bigint", "-9223372036854775808", "9223372036854775807"],
+  ["bigint unsigned", "18446744073709551615"],
+  ["decimal(65,30)", `-${"9".repeat(35)}.${"9".repeat(30)}`, "0", "0.000000000000000000000000000001"],
+  ["float", "1234567.89", "-3.4e38", "1e-38"],
+  ["double", "1.7976931348623157e308", "0.1", "-5e-324"],
+  ["point", "POINT(1, 2)"],
+  ["varchar(300) CHARACTER SET latin1", "x'e980819d'", "''"],
+  ["char(5) CHARACTER SET utf8mb4", "'😀 '", "' '"],
+  ["text CHARACTER SET utf16", "'é😀'"],
+  ["tinytext CHARACTER SET sjis", "'日本'"],
+  ["varchar(5) CHARACTER SET ascii", "'a~'"],
+  ["binary(4)", "x'0100'", "''"],
+  ["longblob", "x'00ff00'", "''"],
+  ["bit(64)", "x'8000000000000001'", "0"],
+  ["bit(1)", "1", "0"],
+  ["enum('a,b','it''s','é')", "'it''s'", "'é'", "'invalid'"],
+  ["set('x','y','z')", "'x,z'", "''"],
+  ["date", "'9999-12-31'", "'0000-00-00'", "'1000-01-01'"],
+  ["time", "'-838:59:59'", "'-01:00:00'", "'838:59:59'"],
+  ["time(1)", "'-00:00:00.1'", "'-00:01:00'"],
+  ["time(6)", "'-10:00:59.999999'", "'00:00:00.000001'"],
+  ["datetime(6)", "'9999-12-31 23:59:59.999999'", "'1000-01-01'", "'2020-00-00'"],
+  ["timestamp(3) NULL", "'2038-01-18 03:14:07.999'", "0"],
+  ["int INVISIBLE", "9"],
+  ["json", `'{"b": [1.0, null], "10": "é", "__proto__": {}, "2": 1e100}'`, "'null'"],
+];
+
+const mysqlColumns: Columns = [
+  ...(mysqlVersion?.startsWith("9") ? ([["vector(3)", "STRING_TO_VECTOR('[0.1, -2, 3e30]')"]] as const) : []),
+  ["varchar(5) CHARACTER SET koi8r", "'я'"],
+  [
+    "json",
+    `JSON_ARRAY(1.50, -0.000000000123, -12345678901234567890.5, DATE'2026-12-20', TIME'-838:00:01.5', TIMESTAMP'2026-12-20 10:11:12.5', x'00', CAST(REPEAT('a', 114) AS BINARY))`,
+    String.raw`JSON_OBJECT('large', REPEAT('\n"', 40000), 'inline', CAST('[70000, -70000, 4294967295, 65535, true]' AS JSON), 'n', -70000)`,
+    "'[1e15, 1e14, 1234567890123456.7, 1234567890123456.0, 1e-15, -1.2345678901234567e-15, 1e-16, -0.0, 18446744073709551615, -9223372036854775808, 70000]'",
+  ],
+];
+
+const cases: Cases = {
+  async "the check refuses a wrong database and missing privileges"(services) {
+    const users = "CREATE USER blind@localhost, half@localhost, app@localhost; CREATE ROLE copier;";
+    const grants = `GRANT REPLICATION SLAVE ON *.* TO blind@localhost, copier;
+      ${flavor === "mysql" ? "GRANT REPLICATION CLIENT, RELOAD ON *.* TO copier;" : ""} GRANT SELECT ON checked.* TO half@localhost, copier;
+      GRANT copier TO app@localhost; SET DEFAULT ROLE copier ${flavor === "mysql" ? "TO" : "FOR"} app@localhost`;
+    const shop = await Shop.create(services, "checked", `${keyed("t", 1)} ${users} ${grants}`);
+    const as = (user: string): Fields => ({ url: services.server.url("checked").replace("root", user) });
+    await assert.rejects(shop.add({ url: services.server.url("chequed") }), /sees no database chequed/);
+    await assert.rejects(shop.add(as("blind")), /GRANT SELECT ON checked\.\* TO 'blind'@'localhost'/);
+    await assert.rejects(shop.add(as("half")), /GRANT REPLICATION SLAVE/);
+    await assert.rejects(
+      shop.add({ "connector.class": flavor === "mysql" ? "mariadb" : "mysql" }),
+      /needs the connector/,
+    );
+    await shop.add(as("app"));
+    const changes = await shop.follow("t");
+    await shop.sql.query("INSERT INTO t VALUES (2)");
+    await eventuallyEquals(() => changes().map((change) => change.slice(1)), ["(id)1", "(id)2"]);
+  },
+
+  async "the status names a key that a unique index has redefined"(services) {
+    const shop = await Shop.create(services, "rekeyed", "CREATE TABLE t (id int NOT NULL); INSERT INTO t VALUES (1)");
+    await shop.add();
+    const changes = await shop.follow("t");
+    await shop.sql.query("INSERT INTO t VALUES (2)");
+    await eventuallyEquals(() => changes().length, 2);
+    await shop.untilStatus(/^RUNNING$/);
+    await shop.stop();
+    await shop.sql.query("CREATE UNIQUE INDEX by_id ON t (id); UPDATE t SET id = 3 WHERE id = 2");
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^RUNNING The key of rekeyed.t has changed/);
+  },
+
+  async "the status names an empty list, and DDL that changes rows, also after a restart"(services) {
+    const shop = await Shop.create(services, "early", "DO 1");
+    await shop.add({ "table.include.list": "early.t" });
+    await shop.untilStatus(/^RUNNING No table matches/);
+    await shop.sql.query(keyed("t", 1));
+    await eventuallyEquals(await shop.follow("t"), ["c(id)1"]);
+    await shop.untilStatus(/^RUNNING$/);
+    const replace = flavor === "mysql" ? "TRUNCATE t" : "CREATE OR REPLACE TABLE t (id int)";
+    await shop.sql.query(`ALTER TABLE t ADD n int DEFAULT 7; ${replace}; DROP TABLE t`);
+    const all = /^RUNNING .*early.t was dropped.*early.t was truncated or replaced.*may have changed values/s;
+    await shop.untilStatus(all);
+    const offsets = async () => JSON.stringify(await shop.request("GET", "offsets")).includes("was dropped");
+    await eventuallyEquals(offsets, true);
+    await shop.stop();
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(all);
+  },
+
+  async "a logged statement fails the connector only if it changes a table that is read"(services) {
+    const other = `CREATE DATABASE other; ${keyed("other.a", 1)} ${keyed("other.b", 1)}
+      CREATE TRIGGER other.counted AFTER INSERT ON other.b FOR EACH ROW UPDATE other.a SET id = id + 1`;
+    const shop = await Shop.create(services, "logged", `${keyed("t", 1)} ${other}`);
+    await shop.add();
+    const changes = await shop.follow("t");
+    const logged = (statements: string, id: number) =>
+      shop.sql.query(
+        `SET binlog_format = STATEMENT; ${statements}; SET binlog_format = ROW; INSERT INTO t VALUES (${id})`,
+      );
+    const temporary = "CREATE TEMPORARY TABLE s (id int); INSERT INTO s VALUES (1); DROP TEMPORARY TABLE s";
+    await logged(`UPDATE other.a x SET x.id = 2; ${temporary}`, 2);
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+    assert.equal(await statusOf(services.worker, shop.name), "RUNNING");
+    await logged("UPDATE other.a JOIN t USING (id) SET a.id = 3; INSERT INTO other.b VALUES (2)", 3);
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3"]);
+    await shop.untilStatus(/^RUNNING A statement on other\.b is logged without its rows/);
+    await logged("UPDATE t x SET x.id = 9 WHERE id = 1", 4);
+    await shop.untilStatus(/^FAILED.*A change of logged\.t is logged as a statement/);
+  },
+
+  async "added, renamed and replaced tables get a snapshot, and changes keep their keys"(services) {
+    const shop = await Shop.create(services, "moved", keyed("t", 1) + keyed("added", 2) + keyed("next", 3));
+    const settings = { "connector.class": flavor, url: services.server.url("moved"), "skipped.operations": "none" };
+    await shop.add({ ...settings, "table.exclude.list": "moved.added,moved.next" });
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    await shop.sql.query("RENAME TABLE t TO old, next TO t; INSERT INTO t VALUES (4)");
+    await eventuallyEquals(
+      () => changes().filter((change) => change !== "c(id)4" && change !== "r(id)4"),
+      ["r(id)1", "t()", "r(id)3"],
+    );
+    await eventuallyEquals(() => changes().some((change) => change.endsWith("4")), true);
+    const old = await shop.follow("old");
+    await eventuallyEquals(old, ["r(id)1"]);
+    await shop.stop();
+    await shop.sql.query("INSERT INTO old VALUES (5); ALTER TABLE old RENAME COLUMN id TO code, RENAME TO older");
+    await shop.request("PUT", "config", settings);
+    await shop.request("PUT", "resume");
+    await eventuallyEquals(old, ["r(id)1", "c(id)5"]);
+    await eventuallyEquals(await shop.follow("older"), ["r(code)", "r(code)"]);
+    await eventuallyEquals(await shop.follow("added"), ["r(id)2"]);
+  },
+
+  async "a restarted snapshot deletes the rows of its first attempt that no longer exist"(services) {
+    const keyless = "CREATE TABLE keyless (id int); INSERT INTO keyless VALUES (1)";
+    const shop = await Shop.create(services, "again", keyed("t", 1) + keyless);
+    const tables = JSON.stringify(["again.keyless", "again.t"]);
+    const interrupted = { ...(await shop.position()), snapshot: "INITIAL", snapshot_completed: false };
+    await shop.sql.query("UPDATE t SET id = 2; UPDATE keyless SET id = 2");
+    await shop.add({}, "STOPPED");
+    await shop.resumeAt({ ...interrupted, samsa_prepared: "[]", samsa_unfinished: tables, samsa_begun: tables });
+    await eventuallyEquals(await shop.follow("t"), ["d(id)1", "c(id)2", "r(id)2"]);
+    await eventuallyEquals(await shop.follow("keyless"), ["t()", "r()2"]);
+  },
+
+  async "a transaction above 32 MB is written once, without its rolled-back rows"(services) {
+    const table = "CREATE TABLE t (id int PRIMARY KEY, body mediumtext); INSERT INTO t VALUES (0, '')";
+    const shop = await Shop.create(services, "large", table);
+    await shop.add();
+    const changes = await shop.follow("t");
+    if (flavor === "mysql") await shop.sql.query("SET binlog_transaction_compression = ON");
+    await shop.sql.query(`BEGIN; INSERT INTO t SELECT n, REPEAT('x', 500000) FROM ${numbers(70)};
+      SAVEPOINT s; INSERT INTO t VALUES (99, ''); CREATE TEMPORARY TABLE scratch (a int); ROLLBACK TO s; COMMIT;
+      INSERT INTO t VALUES (71, '')`);
+    await eventuallyEquals(changes, ["r(id)0", ...Array.from({ length: 71 }, (_, at) => `c(id)${at + 1}`)]);
+  },
+
+  async "after RESET MASTER the connector fails, even if the new binlog has its GTID"(services) {
+    const shop = await Shop.create(services, "restarted", `${resetBinlog}; ${keyed("t", 1)}`);
+    await shop.add();
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    await shop.stop();
+    // A later file is no sign of another binlog.
+    await shop.sql.query("FLUSH BINARY LOGS; INSERT INTO t VALUES (2)");
+    await shop.request("PUT", "resume");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+    await shop.stop();
+    const dumps = "SELECT 1 FROM information_schema.PROCESSLIST WHERE COMMAND LIKE 'Binlog Dump%'";
+    await eventuallyEquals(async () => (await shop.sql.query(dumps))[0], []);
+    // Files have their time in seconds.
+    await shop.sql.query(`DO SLEEP(1); ${resetBinlog}; FLUSH BINARY LOGS`);
+    await shop.sql.query([3, 4, 5, 6, 7].map((id) => `INSERT INTO t VALUES (${id})`).join(";"));
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^FAILED.*RESET MASTER/);
+  },
+
+  async "extreme values of all types are the same from the snapshot and from the binlog"(services) {
+    const columns = [...commonColumns, ...(flavor === "mysql" ? mysqlColumns : [])];
+    const definitions = columns.map(([type], at) => `c${at} ${type}`).join();
+    const names = columns.map((_, at) => `c${at}`).join();
+    const insert = (first: number): string =>
+      `INSERT INTO t (id, ${names}) VALUES ${[1, 2, 3].map((row) => `(${first + row}, ${columns.map((each) => each[row] ?? "NULL")})`)}`;
+    const table = `SET sql_mode = ''; CREATE TABLE t (id int PRIMARY KEY, ${definitions}, twice int AS (id * 0 + 2), KEY (twice))`;
+    const shop = await Shop.create(services, "typed", `${table}; ${insert(0)}`);
+    await shop.add();
+    const envelopes = await shop.envelopes("t");
+    await shop.sql.query(`${insert(3)}; DELETE FROM t WHERE id <= 3`);
+    await eventuallyEquals(() => envelopes.length, 9);
+    const rows = envelopes.map(({ before, after }): Fields => ({ ...(after ?? before), id: 0 }));
+    assert.deepEqual(rows.slice(3), [...rows.slice(0, 3), ...rows.slice(0, 3)]);
+    const empty = columns.filter(([type], at) => type !== "point" && (rows[0]?.[`c${at}`] ?? null) === null);
+    assert.deepEqual(empty, []);
+  },
+
+  async "an XA transaction is written at its commit, also after a restart"(services) {
+    const prepare = (xid: string, id: number): string =>
+      `XA START '${xid}'; INSERT INTO t VALUES (${id}); XA END '${xid}'; XA PREPARE '${xid}';`;
+    const shop = await Shop.create(services, "prepared", keyed("t", 1) + prepare("early", 2));
+    await shop.add();
+    const changes = await shop.follow("t");
+    await shop.sql.query(`XA COMMIT 'early'; ${prepare("undone", 9)} XA ROLLBACK 'undone';
+      XA START 'one'; INSERT INTO t VALUES (3); XA END 'one'; XA COMMIT 'one' ONE PHASE; ${prepare("late", 5)}`);
+    const other = await services.server.connect(shop.name);
+    await other.query("INSERT INTO t VALUES (4)").finally(() => other.destroy());
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3", "c(id)4"]);
+    await shop.stop();
+    await shop.sql.query("XA COMMIT 'late'; CREATE TABLE copied AS SELECT id FROM t WHERE id = 5");
+    await shop.request("PUT", "resume");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3", "c(id)4", "c(id)5"]);
+  },
+
+  async "a requested snapshot survives a restart, lets changes continue, and makes the copy equal"(services) {
+    const rows = `CREATE TABLE t (id int PRIMARY KEY, v int, pad text); INSERT INTO t SELECT n, 0, REPEAT('x', 200) FROM ${numbers(5000)}`;
+    const shop = await Shop.create(
+      services,
+      "requested",
+      `${rows}; CREATE TABLE keyless (id int); INSERT INTO keyless VALUES (1)`,
+    );
+    await shop.add({ "snapshot.mode": "no_data", "max.batch.size": "50" });
+    await assert.rejects(
+      shop.request("POST", "snapshots", { table: "t" }),
+      /400.*It reads: requested.keyless, requested.t/,
+    );
+    await eventuallyEquals(async () => JSON.stringify(await shop.request("GET", "offsets")).includes("binlog"), true);
+    await shop.sql.query(
+      "INSERT INTO t VALUES (0, 0, ''); SET sql_log_bin = 0; DELETE FROM t WHERE id = 0; SET sql_log_bin = 1",
+    );
+    const envelopes = await shop.envelopes("t");
+    await shop.stop();
+    await shop.request("POST", "snapshots", { table: "requested.t" });
+    await shop.request("PUT", "resume");
+    const operations = (): string => envelopes.map(({ op }) => op).join("");
+    // The last rows are changed before the snapshot reads them.
+    for (
+      let id = 4999;
+      !envelopes.some(({ op, after }) => op === "r" && after?.id === 5000);
+      id = id === 4500 ? 4999 : id - 1
+    )
+      await shop.sql.query(`${id % 7 === 0 ? "DELETE FROM t" : "UPDATE t SET v = v + 1"} WHERE id = ${id}`);
+    const copy = (): unknown[] => {
+      const byId = new Map<unknown, unknown>();
+      for (const { op, key, after } of envelopes)
+        if (op === "t") byId.clear();
+        else if (op === "d") byId.delete(key?.id);
+        else byId.set(key?.id, `${after?.id} ${after?.v}`);
+      return [...byId.values()].sort();
+    };
+    const [source] = await shop.sql.query<RowDataPacket[]>("SELECT id, v FROM t");
+    await eventuallyEquals(copy, source.map(({ id, v }) => `${id} ${v}`).sort());
+    assert.match(operations(), /r[ud]+r/);
+    await shop.stop();
+    await shop.request("PUT", "resume");
+    await shop.request("POST", "snapshots", { table: "requested.keyless" });
+    const keyless = await shop.follow("keyless");
+    await eventuallyEquals(keyless, ["t()", "r()1"]);
+    await shop.request("POST", "snapshots", { table: "requested.keyless", truncate: false });
+    await eventuallyEquals(keyless, ["t()", "r()1", "t()", "r()1"]);
+    assert.equal(operations().split("t").length, 2, "a completed request is not repeated");
+  },
+};
+
+const mariadbCases: Cases = {
+  async "a system-versioned table keeps its key after an offset of the first release"(services) {
+    const versioned = (table: string): string => `CREATE TABLE ${table} (id int PRIMARY KEY) WITH SYSTEM VERSIONING`;
+    const shop = await Shop.create(services, "dated", versioned("t"));
+    await shop.add({}, "STOPPED");
+    await shop.resumeAt(await shop.position());
+    await shop.sql.query("INSERT INTO t VALUES (1)");
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["c(id,row_end)1"]);
+    await shop.stop();
+    await shop.request("PUT", "resume");
+    await shop.sql.query("INSERT INTO t VALUES (2)");
+    await eventuallyEquals(changes, ["c(id,row_end)1", "c(id,row_end)2"]);
+    await shop.sql.query(`${versioned("later")}; INSERT INTO later VALUES (1); DELETE FROM later`);
+    await eventuallyEquals(await shop.follow("later"), ["c(id)1", "d(id)1"]);
+  },
+};
+
+test(`the source ${flavor} handles unusual setups and DDL`, { timeout: 900_000 }, async (context) => {
+  const [server, fixture] = await Promise.all([BinlogServer.start(), openConnectFixture(context)]);
+  context.after(() => server.close());
+  const worker = await fixture.startSamsa();
+  await using kafka = new Kafka({ brokers: fixture.bootstrap });
+  const only = new RegExp(process.env.SAMSA_CASES ?? "");
+  for (const [title, check] of Object.entries({ ...cases, ...(flavor === "mysql" ? mysqlCases : mariadbCases) }))
+    if (only.test(title)) await context.test(title, (own) => check({ context: own, server, worker, kafka }));
+});

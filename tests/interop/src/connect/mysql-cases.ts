@@ -1,0 +1,102 @@
+/** The cases of `binlog-setups.test.ts` that only MySQL has. */
+import assert from "node:assert/strict";
+import type { RowDataPacket } from "mysql2/promise";
+import { BinlogServer, hasGtids, mysqlVersion } from "./binlog-server.ts";
+import { type Cases, keyed, resetBinlog, Shop } from "./binlog-shop.ts";
+import { eventuallyEquals } from "./conditions.ts";
+
+export const mysqlCases: Cases = {
+  async "the check refuses server settings with the statement that changes them"(services) {
+    const shop = await Shop.create(services, "refused", keyed("t", 1));
+    await shop.sql.query("SET GLOBAL binlog_row_metadata = MINIMAL, GLOBAL binlog_row_value_options = PARTIAL_JSON");
+    await assert
+      .rejects(shop.add(), /SET PERSIST binlog_row_metadata = 'FULL';.*SET PERSIST binlog_row_value_options = '';/s)
+      .finally(() => shop.sql.query("SET GLOBAL binlog_row_metadata = FULL, GLOBAL binlog_row_value_options = ''"));
+  },
+
+  async "a user without RELOAD connects with TLS, and needs GTIDs or LOCK TABLES"(services) {
+    const user = "CREATE USER hosted@localhost IDENTIFIED BY 'secret' REQUIRE SSL";
+    const shop = await Shop.create(services, "hosted", `${keyed("t", 1)} ${user}`);
+    const grant = (privilege: string) => shop.sql.query(`GRANT ${privilege} TO hosted@localhost`);
+    const url = services.server.url("hosted").replace("root", "hosted:secret");
+    await grant("SELECT, REPLICATION SLAVE ON *.*");
+    await assert.rejects(shop.add({ url, "database.ssl.mode": "disabled" }), /Access denied/);
+    await assert.rejects(shop.add({ url, "database.ssl.mode": "verify_ca" }), /certificate/);
+    await assert.rejects(shop.add({ url }), /GRANT REPLICATION CLIENT ON \*\.\* TO 'hosted'@'localhost'/);
+    await grant("REPLICATION CLIENT ON *.*");
+    if (!hasGtids) {
+      await assert.rejects(shop.add({ url }), /GRANT RELOAD/);
+      await grant("LOCK TABLES ON hosted.*");
+    }
+    await shop.add({ url });
+    const changes = await shop.follow("t");
+    await shop.sql.query("INSERT INTO t VALUES (2)");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+  },
+
+  async "generated keys, functional indexes, tagged GTIDs and CREATE TABLE with SELECT are read"(services) {
+    const table = `SET sql_generate_invisible_primary_key = ON, binlog_rows_query_log_events = ON;
+      CREATE TABLE t (id int, j json, KEY ((id + 1)), KEY ((CAST(j->'$.a' AS UNSIGNED ARRAY)))); INSERT INTO t VALUES (1, '{"a": [1]}')`;
+    const shop = await Shop.create(services, "hidden", table);
+    await shop.add();
+    const changes = await shop.follow("t");
+    if (mysqlVersion?.startsWith("9")) await shop.sql.query("SET gtid_next = 'AUTOMATIC:ops'");
+    await shop.sql.query("UPDATE t SET id = 2; CREATE TABLE copied AS SELECT id FROM t");
+    await eventuallyEquals(await shop.follow("copied"), ["c(my_row_id)2"]);
+    await shop.stop();
+    await shop.sql.query("DELETE FROM t");
+    await shop.request("PUT", "resume");
+    await eventuallyEquals(changes, ["r(my_row_id)1", "u(my_row_id)2", "d(my_row_id)2"]);
+  },
+
+  async "a session's partial JSON fails the connector only if its table is read"(services) {
+    const json = (table: string): string =>
+      `CREATE TABLE ${table} (id int PRIMARY KEY, j json); INSERT INTO ${table} VALUES (1, JSON_OBJECT('a', 1, 'b', REPEAT('x', 99)));`;
+    const shop = await Shop.create(services, "partial", json("t") + json("other"));
+    await shop.add({ "table.include.list": "partial.t" });
+    const changes = await shop.follow("t");
+    await shop.sql.query(`SET binlog_row_value_options = PARTIAL_JSON; UPDATE other SET j = JSON_SET(j, '$.a', 2);
+      SET GLOBAL binlog_row_metadata = MINIMAL; DELETE FROM other; SET GLOBAL binlog_row_metadata = FULL;
+      INSERT INTO t VALUES (2, NULL); UPDATE t SET j = JSON_SET(j, '$.a', 2)`);
+    await shop.untilStatus(/^FAILED.*Rows of partial\.t .*binlog_row_value_options/);
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+  },
+
+  async "a purged binlog fails the connector"(services) {
+    const shop = await Shop.create(services, "purged", keyed("t", 1));
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.stop();
+    await shop.sql.query("INSERT INTO t VALUES (2); FLUSH BINARY LOGS");
+    await eventuallyEquals(async () => {
+      await shop.sql.query(`PURGE BINARY LOGS TO '${(await shop.position()).file}'`);
+      return (await shop.sql.query<RowDataPacket[]>("SHOW BINARY LOGS"))[0].length;
+    }, 1);
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^FAILED.*no longer has the changes/);
+  },
+
+  async "an unrelated server fails the connector, and with GTIDs a replica continues"(services) {
+    const tables = `SET sql_log_bin = 0; ${keyed("t", 1)} SET sql_log_bin = 1`;
+    const replica = await BinlogServer.start({ "server-id": 2 });
+    services.context.after(() => replica.close());
+    const copy = await replica.connect();
+    await copy.query(`CREATE DATABASE failover; USE failover; ${tables}`);
+    // The connector begins with an empty set of GTIDs.
+    const shop = await Shop.create(services, "failover", `${tables}; ${resetBinlog}`);
+    await shop.add();
+    const changes = await shop.follow("t");
+    await shop.sql.query("INSERT INTO t VALUES (2)");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+    await shop.request("PUT", "config", { "connector.class": "mysql", url: replica.url("failover") });
+    await shop.untilStatus(hasGtids ? /^FAILED.*was recreated/ : /^FAILED.*only valid on its own server/);
+    if (!hasGtids) return;
+    await copy.query(`${resetBinlog}; CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${services.server.port},
+      SOURCE_USER = 'root', SOURCE_SSL = 1, SOURCE_AUTO_POSITION = 1; START REPLICA`);
+    await shop.sql.query("INSERT INTO t VALUES (3)");
+    await eventuallyEquals(async () => (await copy.query<RowDataPacket[]>("SELECT * FROM t"))[0].length, 3);
+    await copy.query("STOP REPLICA; INSERT INTO t VALUES (4)");
+    await shop.request("POST", "restart?includeTasks=true");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3", "c(id)4"]);
+  },
+};
