@@ -336,10 +336,12 @@ test("exports have explicit types, because declarations are generated for each f
   assert.deepEqual(wrong, []);
 });
 
-/** The names of the suites of `npm run interop`. */
+/** The file names of the suites of `npm run interop`. */
 function interopSuites(): string[] {
   const text = readFileSync(join(root, "tests/interop/src/main.ts"), "utf8");
-  return [...text.matchAll(/\{ name: "([a-z-]+)", needs: [^\n]*\}/g)].map(([, name]) => name ?? "");
+  return [...text.matchAll(/\{ name: "([a-z-]+)", needs: [^\n]*\}/g)].map(
+    ([row, name]) => /file: "([a-z-]+)"/.exec(row)?.[1] ?? name ?? "",
+  );
 }
 
 function suiteFiles(name: string): string[] {
