@@ -220,6 +220,17 @@ describe("the adapter", { concurrency: true }, () => {
     });
   });
 
+  test("ssl and SCRAM connect, and an untrusted certificate is refused", async (context) => {
+    await using secured = await startNode({ tls: true, users: { shop: "secret" } });
+    const sasl = { mechanism: "scram-sha-512", username: "shop", password: "secret" } as const;
+    const adminWith = (ssl: NonNullable<KafkaConfig["ssl"]>) =>
+      kafkaWith({ brokers: [secured.bootstrapServers], ssl, sasl, retry: { retries: 0 } }).admin();
+    const admin = adminWith(secured.clientOptions.tls as object);
+    context.after(admin.disconnect);
+    assert.equal((await admin.describeCluster()).brokers.length, 1);
+    await assert.rejects(adminWith(true).connect(), /not signed by a trusted CA/);
+  });
+
   test("an option that cannot be honoured is refused by name when the client is created", () => {
     const refused = (name: string) => ({ name: "KafkaJSNonRetriableError", message: RegExp(name) });
     assert.throws(() => kafkaWith({ sasl: { mechanism: "gssapi" } as never }), refused("sasl.mechanism"));

@@ -75,9 +75,11 @@ export function createConsumer(parts: ConsumerParts): Consumer {
     },
     async subscribe(subscription) {
       check(runs.current === undefined, "a running consumer cannot subscribe");
-      const names = await topicsOf(subscription, session);
-      await findTopics(names, session);
+      const given = topicsIn(subscription);
+      // Names count at once, because programs call `run` without awaiting this, or after ignoring its error.
+      const names = given.some(isRegExp) ? await matchingTopics(given, session) : (given as string[]);
       for (const name of names) topics.set(name, Boolean(subscription.fromBeginning));
+      await findTopics(names, session);
     },
     async run(runConfig) {
       if (runs.current !== undefined) return logger.warn("The consumer is already running", { groupId: group.group });
@@ -133,10 +135,7 @@ function rejectedCommit(error: Error): never {
   throw error.name === "KafkaJSProtocolError" ? new KafkaJSNonRetriableError(error, { cause: error }) : error;
 }
 
-async function topicsOf(
-  subscription: Partial<ConsumerSubscribeTopic & ConsumerSubscribeTopics>,
-  session: Session,
-): Promise<string[]> {
+function topicsIn(subscription: Partial<ConsumerSubscribeTopic & ConsumerSubscribeTopics>): (string | RegExp)[] {
   check(subscription.topic || subscription.topics, "subscribe requires topics");
   const given = subscription.topics ?? [subscription.topic];
   checkList(given, "topics");
@@ -144,12 +143,12 @@ async function topicsOf(
     given.every((each) => typeof each === "string" || isRegExp(each)),
     "each topic must be a string or a RegExp",
   );
-  const existing = given.some(isRegExp)
-    ? (await requestMetadata(session, [])).topics.map(({ name }) => name ?? "")
-    : [];
-  return given.flatMap((each) =>
-    typeof each === "string" ? each : existing.filter((name) => name.search(each as RegExp) >= 0),
-  );
+  return given as (string | RegExp)[];
+}
+
+async function matchingTopics(given: readonly (string | RegExp)[], session: Session): Promise<string[]> {
+  const existing = (await requestMetadata(session, [])).topics.map(({ name }) => name ?? "");
+  return given.flatMap((each) => (typeof each === "string" ? each : existing.filter((name) => name.search(each) >= 0)));
 }
 
 /** Rejects if a topic does not exist and is not created. A topic that is being created is reported as missing first. */

@@ -9,6 +9,7 @@ import { PartitionState } from "@samsa/client/consumer-parts";
 import { commitOffsets } from "@samsa/client/internals";
 import type { TopicOffsets } from "../api/basics.ts";
 import type { EventsOfConsumer } from "../api/events.ts";
+import { check } from "../common/arguments.ts";
 import type { Emitter } from "../common/events.ts";
 import { offsetsToCommit } from "../common/offsets.ts";
 import type { Session } from "../connection/session.ts";
@@ -150,6 +151,8 @@ export class Generation {
   }
 
   async #send(offsets: readonly OffsetToCommit[]): Promise<void> {
+    // A late commit must not open connections that nobody closes.
+    check(this.#options.session.client !== undefined, "the consumer is disconnected");
     const commit = { group: this.identity, offsets, isAwaited: true };
     await this.#options.session.call((cluster, deadline) => commitOffsets(cluster, () => commit, deadline));
     this.markCommitted(offsets);

@@ -304,7 +304,7 @@ export class GroupRun {
     } finally {
       const { resolved, fetchOffset } = partition;
       if (resolved !== undefined && resolved !== fetchOffset) partition.seek(resolved);
-      if (isStale()) this.#dispatcher.add(partition);
+      if (isStale() || partition.hasReady) this.#dispatcher.add(partition);
     }
   }
 

@@ -36,7 +36,8 @@ const uncutWaitMs = 500;
 
 export class PartitionFeed {
   readonly #options: PartitionFeedOptions;
-  readonly #newPartitions: NewPartitions;
+  /** Undefined without `autoCommit`: a member that never commits would read them again after each rebalance. */
+  readonly #newPartitions: NewPartitions | undefined;
   readonly #positions: Positions;
   readonly #fetcher: Fetcher;
 
@@ -48,7 +49,8 @@ export class PartitionFeed {
       state.fail(error);
       options.arrived(assigned(state));
     };
-    this.#newPartitions = new NewPartitions({ cluster: context.cluster, subscription: () => [...topics.keys()] });
+    this.#newPartitions =
+      options.firstPositions && new NewPartitions({ cluster: context.cluster, subscription: () => [...topics.keys()] });
     this.#positions = new Positions({
       ...context,
       failed,
@@ -87,7 +89,7 @@ export class PartitionFeed {
     for (const topic of topics.keys()) context.cluster.trackTopic(topic);
     // After a failure the request is repeated when it is needed.
     await this.#newPartitions
-      .takeSnapshot(new Deadline(context.cluster.world.clock, context.timeoutMs, signal))
+      ?.takeSnapshot(new Deadline(context.cluster.world.clock, context.timeoutMs, signal))
       .catch(() => {});
   }
 

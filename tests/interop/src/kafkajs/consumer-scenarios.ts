@@ -413,6 +413,21 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   },
   {
+    title: "subscribe counts even if the program does not await it",
+    async run(context) {
+      const { kafka, topic } = context;
+      await context.fill(1);
+      const consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 100 });
+      await consumer.connect();
+      await Promise.all([
+        consumer.subscribe({ topic, fromBeginning: true }),
+        consumer.run({ eachMessage: noting(context) }),
+      ]);
+      await context.noted("message");
+      await end(context, consumer);
+    },
+  },
+  {
     title: "invalid calls of a consumer get the same errors",
     isCore: true,
     async run(context) {

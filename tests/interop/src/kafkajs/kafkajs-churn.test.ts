@@ -126,3 +126,36 @@ for (const handler of ["eachMessage", "eachBatch"] as const) {
     assert(counts.failures > 0 && counts.joins > rounds);
   });
 }
+
+test("while the broker is down a send fails within its retries, and afterwards the consumer continues without a gap", async (context) => {
+  const topic = "outage";
+  const kafka = new Kafka({ brokers: [setup.bootstrap], logLevel: 0, connectionTimeout: 10_000 });
+  const [producer, consumer] = [kafka.producer({ retry: { retries: 2 } }), kafka.consumer({ groupId: topic })];
+  context.after(() => Promise.all([producer.disconnect(), consumer.disconnect()]));
+  const send = (value: string) => producer.send({ topic, messages: [{ value, partition: 0 }] });
+  const values: string[] = [];
+  const isDown = Promise.withResolvers<void>();
+  await Promise.all([producer.connect(), consumer.subscribe({ topic, fromBeginning: true })]);
+  await consumer.run({
+    async eachMessage({ message }) {
+      values.push(String(message.value));
+      await isDown.promise;
+    },
+  });
+  await send("before");
+  await until(() => values.length > 0);
+  await broker.stop();
+  isDown.resolve();
+  await assert.rejects(send("during"), (error: Error) => {
+    assert.deepEqual(
+      [error.name, (error.cause as Error).name],
+      ["KafkaJSNumberOfRetriesExceeded", "KafkaJSConnectionError"],
+    );
+    return true;
+  });
+  broker = await startBroker(brokerUnderTest, setup);
+  await until(() => send("after").catch(() => false));
+  await until(() => values.includes("after"));
+  // The first record is processed again if its commit has timed out.
+  assert.deepEqual([...new Set(values)], ["before", "after"]);
+});

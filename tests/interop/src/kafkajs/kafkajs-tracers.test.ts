@@ -21,7 +21,7 @@ const dependencies = {
   "@msgpack/msgpack": "3.1.2",
   "@opentelemetry/api": "1.9.0",
   "@opentelemetry/exporter-trace-otlp-http": "0.223.3",
-  "@opentelemetry/instrumentation-kafkajs": "0.33.0",
+  "@opentelemetry/instrumentation-kafkajs": "0.32.0",
   "@opentelemetry/sdk-trace-node": "2.12.2",
   "@sentry/node": "11.27.0",
   "dd-trace": "6.24.0",
