@@ -13,6 +13,8 @@ const laterWords =
   STREAM STREAMS STRUCT SYSTEM TABLE TABLES THEN TIME TIMESTAMP TOPIC TOPICS TUMBLING TYPE TYPES VALUES VARCHAR VARIABLES
   WHEN WHERE WINDOW WITH WITHIN`.split(/\s+/);
 
+export const sqlKeywords: readonly string[] = [...firstWords, ...laterWords].filter((word) => /^[A-Z]/.test(word));
+
 type Kind = "sources" | "columns" | "functions" | "topics" | "queries";
 
 /** The kind of name that follows each of these keywords. */

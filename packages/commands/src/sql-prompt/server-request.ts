@@ -2,10 +2,7 @@
 import { createRealWorld, silentLogger } from "@samsa/env";
 import type { SqlAccess } from "./sql-service.ts";
 
-export interface ServerAccess extends SqlAccess {
-  /** If false, a trusted certificate is accepted for any host. */
-  readonly checksHost?: boolean;
-}
+export type ServerAccess = SqlAccess;
 
 export interface ServerRequest {
   readonly method: string;

@@ -21,21 +21,25 @@ export interface SqlAccess {
   readonly login?: string;
   /** The trusted CAs; by default those of the platform. */
   readonly ca?: string[];
+  /** If false, a trusted certificate is accepted for any host. */
+  readonly checksHost?: boolean;
 }
 
 export class SqlService {
   readonly #http = createRealWorld({ logger: silentLogger }).http;
   readonly #url: URL;
   readonly #access: SqlAccess;
+  readonly #headers: Readonly<Record<string, string>>;
 
   /** `localhost:8088` is sufficient. Throws `StartError` if the address is invalid. */
-  constructor(address: string, access: SqlAccess = {}) {
+  constructor(address: string, access: SqlAccess = {}, headers: Readonly<Record<string, string>> = {}) {
     const written = /^https?:\/\//i.test(address) ? address : `http://${address}`;
     const url = URL.parse(written);
     if (url === null)
       throw new StartError(`${address} is not a valid address of a SQL server, such as http://localhost:8088.`);
     this.#url = url;
     this.#access = access;
+    this.#headers = headers;
   }
 
   /** The server's URL without credentials. */
@@ -117,14 +121,15 @@ export class SqlService {
 
   #request(path: string, body: string | undefined, signal: AbortSignal): Promise<HttpStream> {
     const url = new URL(path, `${this.#url.href.replace(/\/$/, "")}/`);
-    const { login, ca } = this.#access;
+    const { login, ca, checksHost = true } = this.#access;
     const headers = {
+      ...this.#headers,
       "content-type": "application/json",
       ...(login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` }),
     };
     const method = body === undefined ? "GET" : "POST";
     return this.#http
-      .stream({ method, url, headers, body, signal, tls: { ca }, pool: "process" })
+      .stream({ method, url, headers, body, signal, tls: { ca, checksHost }, pool: "process" })
       .catch((error: unknown) => Promise.reject(this.#explained(error)));
   }
 

@@ -3,13 +3,12 @@
  * because servers do not keep them between requests.
  */
 import { readFileSync } from "node:fs";
-import type { Entity } from "@samsa/sql/entities";
 import { parseStatements } from "@samsa/sql/statements";
 import { withVariables } from "@samsa/sql/variables";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { isUserFacingError, StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
-import { entityText } from "./results/entity.ts";
+import { textOfResult } from "./results/entity.ts";
 import { showRows } from "./results/rows.ts";
 import type { Screen } from "./screen.ts";
 import { fieldOf, type SessionState, type SqlService } from "./sql-service.ts";
@@ -169,15 +168,5 @@ export class SqlSession {
     const warnings = fieldOf(entity, "warnings");
     if (Array.isArray(warnings))
       for (const warning of warnings) this.#screen.writeMessage(`Warning: ${String(fieldOf(warning, "message"))}`);
-  }
-}
-
-/** Servers of other versions may omit fields: then the result is shown as JSON. */
-function textOfResult(entity: unknown, room: number): string {
-  try {
-    return entityText(entity as Entity, room);
-  } catch (error) {
-    if (Error.isError(error) && error.name !== "TypeError") throw error;
-    return `${JSON.stringify(entity, undefined, 2)}\n`;
   }
 }

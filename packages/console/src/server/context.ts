@@ -1,6 +1,8 @@
 /** The dependencies of the console's operations. */
 import type { Admin, Kafka, RecordOrigin } from "@samsa/client";
 import type { Clock } from "@samsa/env";
+import type { SchemaRegistry } from "./schema-registry.ts";
+import type { SqlServer } from "./sql-server.ts";
 
 /** A segment of a partition's log, which only its node knows. */
 export interface SegmentInfo {
@@ -50,6 +52,15 @@ export interface ConnectorSummary {
   readonly name: string;
   /** `source` or `sink`. */
   readonly type: string;
+  /** Its `connector.class`. */
+  readonly plugin: string;
+  /** The topics that a sink reads, or that a source has written. */
+  readonly topics: readonly string[];
+  readonly deadLetterTopic: string | null;
+  /** The consumer group of a sink. */
+  readonly groupId: string | null;
+  /** Whether records have waited long for a sink that runs, as they do during the timeout of its first attempt. */
+  readonly isStalled: boolean;
   /** As Kafka Connect names it, such as `FAILED`: the state of the connector, or of its worst task. */
   readonly state: string;
   readonly tasks: number;
@@ -124,6 +135,9 @@ export interface ConnectWorker {
 /** The table of a topic. */
 export interface TableSummary {
   readonly name: string;
+  readonly topic: string;
+  /** Whether it has only the latest row of each key. */
+  readonly isLatest: boolean;
   readonly columns: readonly { readonly name: string; readonly type: string }[];
   readonly rows: number;
   readonly files: number;
@@ -138,6 +152,8 @@ export interface TableSummary {
   readonly warnings?: readonly string[];
   /** Why the table cannot be written; null if nothing is wrong. */
   readonly problem: string | null;
+  /** Whether the problem remains until somebody changes something. */
+  readonly isRefused: boolean;
 }
 
 /** The catalog of the topics that are tables. */
@@ -146,6 +162,9 @@ export interface TablesCatalog {
   readonly address: string;
   /** Resolves to null if the topic is no table. Rejects with an error for the user. */
   read(topic: string): Promise<TableSummary | null>;
+  /** Resolves to null if the catalog does not run. */
+  list(): Promise<readonly TableSummary[] | null>;
+  rebuild(topic: string): Promise<void>;
 }
 
 /** A user who has signed in. */
@@ -183,6 +202,10 @@ export interface SharedContext {
   readonly tables?: TablesCatalog | undefined;
   /** The catalog with a user's own login. Undefined if nobody signs in. */
   readonly tablesFor?: ((user: SignedInUser) => TablesCatalog) | undefined;
+  /** The registry with the permissions of a client; `user` is undefined if nobody signs in. Undefined without one. */
+  readonly registryFor?: ((kafka: Kafka, user?: SignedInUser) => SchemaRegistry) | undefined;
+  /** The same for the SQL server. */
+  readonly sqlFor?: ((kafka: Kafka, user?: SignedInUser) => SqlServer) | undefined;
   /** Undefined if the page shows one cluster. */
   readonly clusters?: Clusters | undefined;
   /** The name of the file with the login, for the commands on the page. */
@@ -192,6 +215,8 @@ export interface SharedContext {
 export interface ConsoleContext extends SharedContext {
   readonly kafka: Kafka;
   readonly admin: Admin;
+  readonly registry?: SchemaRegistry | undefined;
+  readonly sql?: SqlServer | undefined;
   /** The authenticated user; undefined if all users share one login. */
   readonly userName?: string;
 }

@@ -12,4 +12,6 @@ export type {
 } from "./context.ts";
 export { feeds } from "./live/index.ts";
 export { offlineIntroduction } from "./offline-introduction.ts";
+export type { SchemaRegistry } from "./schema-registry.ts";
 export { type ConsoleServerOptions, createConsoleServer } from "./server.ts";
+export type { PersistentQuerySummary, SqlOutput, SqlRunOptions, SqlServer } from "./sql-server.ts";

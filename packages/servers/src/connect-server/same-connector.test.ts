@@ -11,7 +11,7 @@ import { silentLogger } from "@samsa/env";
 import { openService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { allClusterCommands } from "samsa/cluster-commands";
-import { connectWorkers } from "../console/connect-worker.ts";
+import { connectWorkers } from "../console/upstream/connect-worker.ts";
 import { connectRequesterFactory } from "../sql-server/connect-requester.ts";
 import { createAuthenticator } from "./login.ts";
 import { createConnectServer } from "./server.ts";

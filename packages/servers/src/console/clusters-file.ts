@@ -26,6 +26,8 @@ export interface NamedCluster {
   readonly registry: string | undefined;
   /** Its `samsa.connect.url`, the address of its Connect worker. */
   readonly connect: string | undefined;
+  /** Its `samsa.sql.url`, the address of its SQL server. */
+  readonly sql: string | undefined;
   /** Its `samsa.tables.url`, the address of the catalog of its tables. */
   readonly tables: string | undefined;
 }
@@ -49,9 +51,9 @@ export function clustersOfFile(file: string): readonly NamedCluster[] {
       throw new StartError(
         `${login} in ${own} is not supported. Write the login into schema.registry.url, as https://NAME:PASSWORD@HOST`,
       );
-    const keys = ["schema.registry.url", "samsa.connect.url", "samsa.tables.url"];
-    const [registry, connect, tables] = keys.map((key) => properties.get(key));
-    return { name, bootstrapServers, file: own, registry, connect, tables };
+    const keys = ["schema.registry.url", "samsa.connect.url", "samsa.sql.url", "samsa.tables.url"];
+    const [registry, connect, sql, tables] = keys.map((key) => properties.get(key));
+    return { name, bootstrapServers, file: own, registry, connect, sql, tables };
   });
   if (clusters.length === 0)
     throw new StartError(`${file} names no cluster. Write a line for each: production=production.properties`);

@@ -41,6 +41,7 @@ interface ConsoleOptions extends ClusterOptions {
   readonly introduction?: string;
   readonly registry?: string | undefined;
   readonly connect?: string | undefined;
+  readonly sql?: string | undefined;
   readonly tables?: string | undefined;
   readonly clusters?: string;
 }
@@ -58,8 +59,9 @@ export function define(command: Command, terminal: Terminal): void {
       "serve HTTPS: a file with ssl.keystore.* settings, like server.properties",
       (path) => resolveFromCallerDirectory(path),
     )
-    .option("--registry <url>", "decode keys and values by their schemas in this registry")
+    .option("--registry <url>", "show and change the schemas of this registry, and decode records by them")
     .option("--connect <url>", "list and change the connectors of this Connect worker")
+    .option("--sql <url>", "run statements on this SQL server")
     .option("--tables <url>", "show the tables of topics in this catalog")
     .option("--introduction <file>", "only write the introduction to this file, as a single page that works offline");
   command.option(
@@ -83,6 +85,10 @@ export function define(command: Command, terminal: Terminal): void {
       if (isReported("connect"))
         throw new StartError(
           "--clusters cannot be combined with --connect: write samsa.connect.url=URL into the client.properties of the worker's cluster.",
+        );
+      if (isReported("sql"))
+        throw new StartError(
+          "--clusters cannot be combined with --sql: write samsa.sql.url=URL into the client.properties of the server's cluster.",
         );
       if (isReported("tables"))
         throw new StartError(
@@ -131,6 +137,7 @@ async function pageOf(
     allowedHosts: options.hosts ?? [],
     registry: options.registry === undefined ? undefined : { url: options.registry },
     connect: options.connect === undefined ? undefined : { url: options.connect },
+    sql: options.sql === undefined ? undefined : { url: options.sql },
     tables: options.tables === undefined ? undefined : { url: options.tables },
   });
   return server.get("/healthz", async () => "ok\n");
@@ -159,6 +166,7 @@ async function serveClusters(
       commandConfig: file,
       registry,
       connect: cluster.connect,
+      sql: cluster.sql,
       tables: cluster.tables,
     };
     if (options.signIn === undefined) await refuseToLend(own);

@@ -20,7 +20,7 @@ export const consoleServer = defineServer<ConsoleSettings>({
   keys: [
     { key: readOnlyKey, defaultValue: false, description: "Whether the console refuses all changes to the cluster." },
   ],
-  uses: ["registry", "connect", "tables"],
+  uses: ["registry", "connect", "sql", "tables"],
   actsAsNode: false,
   settings: (properties) => ({ isReadOnly: flagOf(properties, readOnlyKey) }),
   access(config, { host }) {

@@ -9,9 +9,10 @@ import type { ClusterLoginFunction } from "../http-security/cluster-login.ts";
 import { httpsServer } from "../http-security/https-server.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
-import type { ConsoleConnectOptions } from "./connect-worker.ts";
-import type { ConsoleRegistryOptions } from "./schema-reader.ts";
-import type { ConsoleTablesOptions } from "./tables-catalog.ts";
+import type { ConsoleConnectOptions } from "./upstream/connect-worker.ts";
+import type { ConsoleRegistryOptions } from "./upstream/schema-reader.ts";
+import type { ConsoleSqlOptions } from "./upstream/sql-server.ts";
+import type { ConsoleTablesOptions } from "./upstream/tables-catalog.ts";
 
 /** How long one unresponsive broker may delay the responses of the others. */
 const brokerTimeoutMs = 2000;
@@ -28,6 +29,8 @@ export interface ConsoleHttpServerOptions {
   readonly registry?: ConsoleRegistryOptions | undefined;
   /** Undefined without a Connect worker. */
   readonly connect?: ConsoleConnectOptions | undefined;
+  /** Undefined without a SQL server. */
+  readonly sql?: ConsoleSqlOptions | undefined;
   /** Undefined without tables. */
   readonly tables?: ConsoleTablesOptions | undefined;
   readonly pagesDirectory: string;
@@ -40,15 +43,17 @@ export async function createConsoleHttpServer(
   options: ConsoleHttpServerOptions,
 ): ReturnType<typeof createConsoleServer> {
   const { login, certificate, pagesDirectory, allowedHosts } = options;
-  const { bootstrapServers, inside, isReadOnly, registry, connect, tables, clusters, loginFile } = options;
+  const { bootstrapServers, inside, isReadOnly, registry, connect, sql, tables, clusters, loginFile } = options;
   const { clock } = createRealWorld({ logger: silentLogger });
   const signsIn = typeof login === "function";
-  const schemas = registry && (await import("./schema-reader.ts")).schemaReaders(registry, signsIn);
-  const workers = connect && (await import("./connect-worker.ts")).connectWorkers(connect, signsIn);
-  const catalogs = tables && (await import("./tables-catalog.ts")).tablesCatalogs(tables, signsIn);
+  const schemas = registry && (await import("./upstream/schema-reader.ts")).schemaReaders(registry, signsIn);
+  const workers = connect && (await import("./upstream/connect-worker.ts")).connectWorkers(connect, signsIn);
+  const catalogs = tables && (await import("./upstream/tables-catalog.ts")).tablesCatalogs(tables, signsIn);
+  const registries = registry && (await import("./upstream/schema-registry.ts")).schemaRegistries(registry);
+  const sqlServers = sql && (await import("./upstream/sql-server.ts")).sqlServers(sql);
   const surroundings = {
     ...{ clock, bootstrapServers, inside, isReadOnly, clusters, loginFile },
-    ...{ ...schemas, ...workers, ...catalogs },
+    ...{ ...schemas, ...workers, ...catalogs, ...registries, ...sqlServers },
   };
   const createServer =
     certificate && ((handler: Parameters<typeof httpsServer>[1]) => httpsServer(certificate, handler));
@@ -58,6 +63,9 @@ export async function createConsoleHttpServer(
     const server = await createConsoleServer({ ...page, surroundings, people: sessions });
     return server.addHook("onClose", () => sessions.close());
   }
-  const context = { ...surroundings, kafka: login, admin: login.admin({ brokerTimeoutMs }) };
+  const context = {
+    ...{ ...surroundings, kafka: login, admin: login.admin({ brokerTimeoutMs }) },
+    ...{ registry: surroundings.registryFor?.(login), sql: surroundings.sqlFor?.(login) },
+  };
   return createConsoleServer({ ...page, context });
 }

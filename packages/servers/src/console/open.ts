@@ -17,7 +17,7 @@ export async function open(context: ServerContext, { isReadOnly }: ConsoleSettin
   const { node, world, users, voucher, certificate, siblings, hosts } = context;
   if (node === undefined) throw new Error("This console needs a node.");
   const connection = (): KafkaOptions => ({ clientId: "samsa", allowAutoTopicCreation: false, ...users.connection() });
-  const [registry, connect, tables] = ["registry", "connect", "tables"].map((name) => siblings.get(name));
+  const [registry, connect, sql, tables] = ["registry", "connect", "sql", "tables"].map((name) => siblings.get(name));
   const server = await createConsoleHttpServer({
     login: users.requiresLogin ? clusterLogin(connection, voucher) : new Kafka(connection()),
     ...{ isReadOnly, certificate, allowedHosts: hosts },
@@ -25,6 +25,7 @@ export async function open(context: ServerContext, { isReadOnly }: ConsoleSettin
     inside: insideOf(node),
     registry: registry && { url: registry.url, tls: registry.tls(), voucher },
     connect: connect && { url: connect.url, tls: connect.tls() },
+    sql: sql && { url: sql.url, tls: sql.tls(), voucher },
     tables: tables && {
       url: tables.url,
       tls: tables.tls(),

@@ -65,3 +65,13 @@ function describeConnector({ status, connectorClass, sources, topics }: Connecto
   const written = topics.length === 0 ? "" : `topics: ${topics.join(", ")}\n`;
   return `${name} (${type}, ${connectorClass})\n${written}\n${tableOf(["", "STATE", "REASON"], rows, room)}${described}`;
 }
+
+/** Servers of other versions may omit fields: then the result is shown as JSON. */
+export function textOfResult(entity: unknown, room: number): string {
+  try {
+    return entityText(entity as Entity, room);
+  } catch (error) {
+    if (Error.isError(error) && error.name !== "TypeError") throw error;
+    return `${JSON.stringify(entity, undefined, 2)}\n`;
+  }
+}

@@ -107,19 +107,19 @@ class RowsAsText {
   }
 }
 
-function refuseError(message: unknown): void {
+export function refuseError(message: unknown): void {
   const error = fieldOf(message, "errorMessage") ?? (fieldOf(message, "error_code") === undefined ? null : message);
   if (error !== null) throw new StartError(printUnquoted(fieldOf(error, "message") ?? error));
 }
 
-function rowIn(message: unknown): ResultRow | undefined {
+export function rowIn(message: unknown): ResultRow | undefined {
   const row = fieldOf(message, "row");
   const values = fieldOf(row, "columns");
   return Array.isArray(values) ? { values, isDeletion: fieldOf(row, "tombstone") === true } : undefined;
 }
 
 /** `schema` has the syntax of CREATE STREAM, so the parser of SQL is used. */
-function columnsOf(schema: string): readonly ResultColumn[] {
+export function columnsOf(schema: string): readonly ResultColumn[] {
   const [source] = parseStatements(`CREATE STREAM result (${schema})`);
   if (source?.type !== "create source") throw new TypeError("CREATE STREAM creates a source");
   return source.columns.map(({ name, dataType }) => ({

@@ -1,14 +1,13 @@
 /** The frame around every view: the navigation, the name of the cluster, and the view for the current path. */
+import { Suspense } from "react";
 import { Link, Redirect, Route, Switch, useLocation } from "wouter";
 import type { Clusters } from "../../server/context.ts";
 import "./app.css";
 import "./parts/parts.css";
-import { AccessPage } from "./pages/access/access-page.tsx";
 import { BrokerPage } from "./pages/cluster/broker-page.tsx";
 import { ClusterPage } from "./pages/cluster/cluster-page.tsx";
-import { AddConnectorPage } from "./pages/connectors/add-connector-page.tsx";
+import { ConnectorPage } from "./pages/connectors/connector-page.tsx";
 import { ConnectorsPage } from "./pages/connectors/connectors-page.tsx";
-import { EditConnectorPage } from "./pages/connectors/edit-connector-page.tsx";
 import { GroupPage } from "./pages/groups/group-page.tsx";
 import { GroupsPage } from "./pages/groups/groups-page.tsx";
 import { ResetPage } from "./pages/groups/reset-page.tsx";
@@ -18,19 +17,43 @@ import { TopicSettingsPage } from "./pages/topics/topic-settings-page.tsx";
 import { TopicsPage } from "./pages/topics/topics-page.tsx";
 import { ClusterChoice } from "./parts/cluster-choice.tsx";
 import { useConsole } from "./parts/cluster-command.tsx";
+import { lazyPage } from "./parts/lazy-page.tsx";
 import { root } from "./root.ts";
 import { CurrentUserName } from "./sign-in/current-user-name.tsx";
 
+// The first page does not load these, nor their editor and their libraries.
+const AccessPage = lazyPage(async () => (await import("./pages/access/access-page.tsx")).AccessPage);
+const AddConnectorPage = lazyPage(
+  async () => (await import("./pages/connectors/add-connector-page.tsx")).AddConnectorPage,
+);
+const EditConnectorPage = lazyPage(
+  async () => (await import("./pages/connectors/edit-connector-page.tsx")).EditConnectorPage,
+);
+const FlowPage = lazyPage(async () => (await import("./pages/flow/flow-page.tsx")).FlowPage);
+const SchemasPage = lazyPage(async () => (await import("./pages/schemas/schemas-page.tsx")).SchemasPage);
+const SubjectPage = lazyPage(async () => (await import("./pages/schemas/subject-page.tsx")).SubjectPage);
+const NewSubjectPage = lazyPage(async () => (await import("./pages/schemas/new-schema-page.tsx")).NewSubjectPage);
+const NewVersionPage = lazyPage(async () => (await import("./pages/schemas/new-schema-page.tsx")).NewVersionPage);
+const SqlPage = lazyPage(async () => (await import("./pages/sql/sql-page.tsx")).SqlPage);
+const QueryPage = lazyPage(async () => (await import("./pages/sql/queries.tsx")).QueryPage);
+const TablesPage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablesPage);
+const TablePage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablePage);
+
 const places = [
   { path: "/", name: "Overview" },
+  { path: "/flow", name: "Data flow" },
   { path: "/topics", name: "Topics" },
   { path: "/groups", name: "Groups" },
+  { path: "/schemas", name: "Schemas" },
   { path: "/connectors", name: "Connectors" },
+  { path: "/sql", name: "SQL" },
+  { path: "/tables", name: "Tables" },
   { path: "/cluster", name: "Cluster" },
   { path: "/users", name: "Users" },
 ] as const;
 
-const isAt = (location: string, path: string): boolean => (path === "/" ? location === "/" : location.startsWith(path));
+const isAt = (location: string, path: string): boolean =>
+  path === "/" ? location === "/" : location.replace(/^\/queries/, "/sql").startsWith(path);
 
 interface AppProps {
   readonly userName: string | null;
@@ -66,25 +89,39 @@ export function App({ userName, clusters }: AppProps) {
         {userName !== null && <CurrentUserName name={userName} />}
       </header>
       <main id="view" tabIndex={-1}>
-        <Switch>
-          <Route path="/" component={OverviewPage} />
-          <Route path="/brokers/:id">{({ id }) => <Redirect to={`/cluster/${id}`} replace />}</Route>
-          <Route path="/cluster" component={ClusterPage} />
-          <Route path="/cluster/:id">{({ id }) => <BrokerPage key={id} id={id} />}</Route>
-          <Route path="/connectors" component={ConnectorsPage} />
-          <Route path="/connectors/add" component={AddConnectorPage} />
-          <Route path="/connectors/:name/settings">
-            {({ name }) => <EditConnectorPage key={name} connector={name} />}
-          </Route>
-          <Route path="/groups" component={GroupsPage} />
-          <Route path="/groups/:name" component={GroupPage} />
-          <Route path="/groups/:name/reset" component={ResetPage} />
-          <Route path="/users" component={AccessPage} />
-          <Route path="/topics" component={TopicsPage} />
-          <Route path="/topics/:topic/settings">{({ topic }) => <TopicSettingsPage key={topic} topic={topic} />}</Route>
-          <Route path="/topics/:topic">{({ topic }) => <TopicPage key={topic} topic={topic} />}</Route>
-          <Route>Page not found.</Route>
-        </Switch>
+        <Suspense>
+          <Switch>
+            <Route path="/" component={OverviewPage} />
+            <Route path="/brokers/:id">{({ id }) => <Redirect to={`/cluster/${id}`} replace />}</Route>
+            <Route path="/cluster" component={ClusterPage} />
+            <Route path="/cluster/:id">{({ id }) => <BrokerPage key={id} id={id} />}</Route>
+            <Route path="/connectors" component={ConnectorsPage} />
+            <Route path="/connectors/add" component={AddConnectorPage} />
+            <Route path="/connectors/:name/settings">
+              {({ name }) => <EditConnectorPage key={name} connector={name} />}
+            </Route>
+            <Route path="/connectors/:name" component={ConnectorPage} />
+            <Route path="/flow" component={FlowPage} />
+            <Route path="/queries/:id" component={QueryPage} />
+            <Route path="/schemas" component={SchemasPage} />
+            <Route path="/schemas/add" component={NewSubjectPage} />
+            <Route path="/schemas/:subject" component={SubjectPage} />
+            <Route path="/schemas/:subject/new" component={NewVersionPage} />
+            <Route path="/sql" component={SqlPage} />
+            <Route path="/tables" component={TablesPage} />
+            <Route path="/tables/:topic" component={TablePage} />
+            <Route path="/groups" component={GroupsPage} />
+            <Route path="/groups/:name" component={GroupPage} />
+            <Route path="/groups/:name/reset" component={ResetPage} />
+            <Route path="/users" component={AccessPage} />
+            <Route path="/topics" component={TopicsPage} />
+            <Route path="/topics/:topic/settings">
+              {({ topic }) => <TopicSettingsPage key={topic} topic={topic} />}
+            </Route>
+            <Route path="/topics/:topic">{({ topic }) => <TopicPage key={topic} topic={topic} />}</Route>
+            <Route>Page not found.</Route>
+          </Switch>
+        </Suspense>
       </main>
     </>
   );

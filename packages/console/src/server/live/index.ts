@@ -3,6 +3,7 @@ import type { AnyFeed } from "../operation.ts";
 import { copyRecords } from "./copy-records.ts";
 import { findByKey } from "./find-by-key.ts";
 import { groupProgress } from "./group-progress.ts";
+import { runSql } from "./run-sql.ts";
 import { search } from "./search.ts";
 import { tail } from "./tail.ts";
 import { topicLog } from "./topic-log.ts";
@@ -11,6 +12,7 @@ export const feeds = {
   copyRecords,
   findByKey,
   groupProgress,
+  runSql,
   search,
   tail,
   topicLog,

@@ -6,10 +6,14 @@ export const describeConsole = operation({
   access: "read",
   input: Type.Object({}),
   /** Does not ask the cluster, which may be down. */
-  async handle({ bootstrapServers, isReadOnly, userName = null, loginFile = null, schemas, connect, tables }) {
+  async handle(context) {
+    const { bootstrapServers, isReadOnly, userName = null, loginFile = null } = context;
+    const { schemas, connect, tables, registry, sql } = context;
     return {
       ...{ bootstrapServers, isReadOnly, userName, loginFile },
       hasSchemas: schemas !== undefined,
+      registryAddress: registry?.address ?? null,
+      sqlAddress: sql?.address ?? null,
       connectAddress: connect?.address ?? null,
       tablesAddress: tables?.address ?? null,
     };

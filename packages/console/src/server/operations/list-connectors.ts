@@ -2,10 +2,19 @@
 import { Type } from "typebox";
 import { requireConnectWorker } from "../connect-worker.ts";
 import { operation } from "../operation.ts";
+import { permittedTopics } from "../platform/topic-permissions.ts";
 
 export const listConnectors = operation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),
-  handle: async (context) => requireConnectWorker(context).list(),
+  async handle(context) {
+    const connectors = await requireConnectWorker(context).list();
+    const named = connectors.flatMap(({ topics }) => topics);
+    const visible = await permittedTopics(context.admin, named, "DESCRIBE");
+    return connectors.map(({ deadLetterTopic: _, ...connector }) => ({
+      ...connector,
+      topics: connector.topics.filter((topic) => visible.has(topic)),
+    }));
+  },
 });

@@ -3,6 +3,7 @@
  * filters compare.
  */
 
+import { parseJson } from "@samsa/values";
 import type { SchemaDecodedValue } from "../context.ts";
 
 /** Bytes of a key or a value that are sent with the record. The complete bytes are a separate download. */
@@ -29,32 +30,23 @@ export function textOf(bytes: Buffer | null): string | null {
 /** Returns null if the bytes are not JSON. Integers are bigints, with all their digits. */
 export function jsonOf(bytes: Buffer | null): unknown {
   const text = textOf(bytes);
-  return text === null ? null : parseJson(text);
+  return text === null ? null : parseJsonWithBigints(text);
 }
 
-/** `JSON.parse` returns numbers with fewer digits exactly. */
-const longNumber = /\d{16}/;
-
 /** Returns null if the text is not JSON. */
-export function parseJson(text: string): unknown {
+export function parseJsonWithBigints(text: string): unknown {
   try {
-    if (!longNumber.test(text)) return withIntegers(JSON.parse(text));
-    return JSON.parse(text, withAllDigits as (name: string, value: unknown) => unknown);
+    return withIntegers(parseJson(text));
   } catch {
     return null;
   }
-}
-
-/** `source` is the number as written, which is missing in the type of `JSON.parse`. */
-function withAllDigits(_: string, value: unknown, { source }: { readonly source: string }): unknown {
-  return typeof value === "number" && /^-?\d+$/.test(source) ? BigInt(source) : integerOf(value);
 }
 
 function integerOf(value: unknown): unknown {
   return typeof value === "number" && Number.isInteger(value) ? BigInt(value) : value;
 }
 
-/** A much faster version for JSON without long numbers. */
+/** CEL has no arithmetic that mixes its integers, which are bigints, with doubles. */
 function withIntegers(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return integerOf(value);
   const fields = value as Record<string, unknown>;

@@ -1,11 +1,11 @@
 /** JSON is found by its contents, whatever the order of its fields. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseJson } from "../records/record-value.ts";
+import { parseJsonWithBigints } from "../records/record-value.ts";
 import { jsonMemberPattern } from "./json-members.ts";
 
 const isFound = (text: string, json: string, matchCase = false) =>
-  jsonMemberPattern(text, matchCase)?.isIn(parseJson(json));
+  jsonMemberPattern(text, matchCase)?.isIn(parseJsonWithBigints(json));
 
 test("a JSON search matches object members in any order, at any depth, among other members", () => {
   const order = '{"id":9007199254740993,"customer":{"city":"Oslo","name":"Ada"},"lines":[{"count":3,"article":"B"}]}';

@@ -2,7 +2,7 @@
  * Searches for JSON by its contents: `{"a":1,"b":2}` finds every record with an object that has these members, whatever
  * their order, and whatever else the object has.
  */
-import { parseJson } from "../records/record-value.ts";
+import { parseJsonWithBigints } from "../records/record-value.ts";
 
 export interface JsonMemberPattern {
   /** Names and texts that a record must contain somewhere. */
@@ -16,8 +16,8 @@ const textsMax = 8;
 
 /** Returns undefined if the text is neither a JSON object nor several members of one. */
 export function jsonMemberPattern(text: string, matchCase: boolean): JsonMemberPattern | undefined {
-  const whole = parseJson(text);
-  const expected = isObject(whole) ? whole : parseJson(`{${text}}`);
+  const whole = parseJsonWithBigints(text);
+  const expected = isObject(whole) ? whole : parseJsonWithBigints(`{${text}}`);
   if (!isObject(expected) || Object.keys(expected).length < (expected === whole ? 1 : 2)) return undefined;
   const comparable = (value: string): string => (matchCase ? value : value.toLowerCase());
   const has = (value: unknown, part: unknown): boolean => {

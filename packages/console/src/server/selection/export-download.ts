@@ -6,8 +6,10 @@ import { Readable } from "node:stream";
 import type { FastifyInstance } from "fastify";
 import { type Static, Type } from "typebox";
 import { Value } from "typebox/value";
+import type { ConsoleContext } from "../context.ts";
 import { failureOf, statusOf } from "../failure.ts";
 import { peekNextSource } from "../records/read-page.ts";
+import { prepareSchemas } from "../records/record-schemas.ts";
 import type { RecordSource } from "../records/record-source.ts";
 import { TimeSlicer } from "../records/time-slicer.ts";
 import type { ContextResolver } from "../sign-in/access.ts";
@@ -39,7 +41,7 @@ export function serveExports(server: FastifyInstance, contextOf: ContextResolver
       return reply
         .header("content-disposition", `attachment; filename="${name}.${format}"`)
         .type(`${contentTypes[format]}; charset=utf-8`)
-        .send(Readable.from(piecesOf(format, sources, limit, new TimeSlicer(context.clock)), { objectMode: false }));
+        .send(Readable.from(piecesOf(format, sources, limit, context), { objectMode: false }));
     } catch (error) {
       return reply.code(statusOf(error)).type("text/plain").send(failureOf(error).message);
     }
@@ -59,13 +61,15 @@ async function* piecesOf(
   format: ExportFormat,
   sources: readonly RecordSource[],
   limit: number,
-  turns: TimeSlicer,
+  context: ConsoleContext,
 ): AsyncGenerator<string> {
+  const turns = new TimeSlicer(context.clock);
   let piece = firstLine(format);
   for (let count = 0; count < limit; count++) {
     const source = await peekNextSource(sources, "newer");
     if (source?.head === undefined) break;
-    piece += lineOf(format, { partition: source.partition, record: source.head });
+    await prepareSchemas(context, [source.head]);
+    piece += lineOf(format, { partition: source.partition, record: source.head }, context.schemas);
     source.take();
     if (turns.isOver) await turns.next();
     if (piece.length < pieceLength) continue;

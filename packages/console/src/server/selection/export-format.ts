@@ -1,16 +1,18 @@
 /**
- * Formats records as lines of JSON or CSV. Keys and values are text if their bytes are valid text, and base64
- * otherwise; an additional field says which. Nothing is parsed, so numbers keep all their digits.
+ * Formats records as lines of JSON or CSV. Keys and values are the JSON that their schema makes of them, text if their
+ * bytes are valid text, or base64; an additional field says which. Numbers keep all their digits.
  *
  * CSV: spreadsheets evaluate a cell that begins like a formula. Such cells are prefixed with an apostrophe, and so are
  * those that begin with one. Readers of the file must remove one leading apostrophe from a cell.
  */
 import { isUtf8 } from "node:buffer";
+import type { SchemaReader } from "../context.ts";
 import type { MergedRecord } from "../records/read-page.ts";
+import { readBySchema } from "../records/record-schemas.ts";
 
 export type ExportFormat = "jsonl" | "csv";
 
-type Encoding = "text" | "base64" | "null";
+type Encoding = "schema" | "text" | "base64" | "null";
 
 interface ExportedRecord {
   readonly partition: number;
@@ -49,8 +51,8 @@ export function firstLine(format: ExportFormat): string {
   return format === "csv" ? `${columns.join(",")}\r\n` : "";
 }
 
-export function lineOf(format: ExportFormat, record: MergedRecord): string {
-  const exported = exportedRecord(record);
+export function lineOf(format: ExportFormat, record: MergedRecord, schemas?: SchemaReader): string {
+  const exported = exportedRecord(record, schemas);
   if (format === "jsonl") return `${JSON.stringify(exported)}\n`;
   const cells = columns.map((column) => {
     const cell = exported[column];
@@ -69,10 +71,13 @@ function quoted(cell: string): string {
   return `"${safe.replaceAll('"', '""')}"`;
 }
 
-function exportedRecord({ partition, record }: MergedRecord): ExportedRecord {
+function exportedRecord({ partition, record }: MergedRecord, schemas: SchemaReader | undefined): ExportedRecord {
   const { offset, timestamp, timestampType, headers } = record;
-  const key = written(record.key);
-  const value = written(record.value);
+  const decoded = (part: "key" | "value"): ReturnType<typeof written> => {
+    const text = readBySchema(part, record, schemas)?.text;
+    return text === undefined ? written(record[part]) : { text, encoding: "schema" };
+  };
+  const [key, value] = [decoded("key"), decoded("value")];
   return {
     partition,
     offset,

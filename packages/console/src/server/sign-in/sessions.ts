@@ -72,7 +72,7 @@ export class Sessions {
     const [oldest] = this.#sessions.keys();
     if (oldest !== undefined && this.#sessions.size >= sessionsMax) this.end(oldest);
     const secret = randomBytes(32).toString("base64url");
-    const { clock, schemasFor, connectFor, tablesFor } = this.#sharedContext;
+    const { clock, schemasFor, connectFor, tablesFor, registryFor, sqlFor } = this.#sharedContext;
     const user = { ...credentials, address };
     const schemas = schemasFor?.(user) ?? this.#sharedContext.schemas;
     const connect = connectFor?.(user, kafka);
@@ -85,6 +85,8 @@ export class Sessions {
         schemas,
         connect,
         tables,
+        registry: registryFor?.(kafka, user),
+        sql: sqlFor?.(kafka, user),
         kafka,
         admin: kafka.admin({ brokerTimeoutMs }),
         userName,

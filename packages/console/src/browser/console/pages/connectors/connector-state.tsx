@@ -17,12 +17,13 @@ const looks: Readonly<Record<string, Look>> = {
   RESTARTING: { name: "Retrying", style: "mark warn" },
   FAILED: { name: "Failed", style: "mark bad", next: "Correct this, then restart the connector." },
 };
+const stalled: Look = { name: "Running, but behind", style: "mark warn" };
 const states = Object.keys(looks);
 
 export const severityOf = ({ state }: Connector): number => states.indexOf(state);
 
-export function ConnectorState({ connector: { state, reasons } }: { readonly connector: Connector }) {
-  const { name, style, next } = looks[state] ?? { name: state, style: "mark" };
+export function ConnectorState({ connector: { state, reasons, isStalled } }: { readonly connector: Connector }) {
+  const { name, style, next } = isStalled ? stalled : (looks[state] ?? { name: state, style: "mark" });
   return (
     <>
       <span className={style}>{name}</span>

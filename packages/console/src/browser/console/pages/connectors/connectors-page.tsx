@@ -8,6 +8,7 @@ import { Find } from "../../parts/find.tsx";
 import { Heading } from "../../parts/heading.tsx";
 import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
+import { pathSegmentOf } from "../../parts/name-path.ts";
 import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { type Action, actions, ChangeConnector } from "./change-connector.tsx";
 import { ConnectorState, severityOf } from "./connector-state.tsx";
@@ -55,7 +56,9 @@ function Connectors() {
   const connectors = data ?? noConnectors;
   const rows = useMemo(() => {
     const matches = wordFilter(view.find);
-    const found = connectors.filter(({ name, type, state }) => matches(`${name} ${type} ${state}`));
+    const found = connectors.filter(({ name, type, state, plugin, topics }) =>
+      matches(`${name} ${type} ${state} ${plugin} ${topics.join(" ")}`),
+    );
     const values = {
       name: nameOf,
       state: severityOf,
@@ -111,14 +114,29 @@ function columnsWith(
   hasSeveralWorkers: boolean,
 ): readonly Column<Connector>[] {
   return [
-    { title: "Connector", width: "minmax(0, 2fr)", sortName: "name", cell: nameOf },
+    {
+      title: "Connector",
+      width: "minmax(0, 2fr)",
+      sortName: "name",
+      cell: ({ name }) => <Link href={`/connectors/${pathSegmentOf(name)}`}>{name}</Link>,
+    },
     {
       title: "State",
-      width: "minmax(0, 4fr)",
+      width: "minmax(0, 3.5fr)",
       sortName: "state",
       cell: (connector) => <ConnectorState connector={connector} />,
     },
-    { title: "Type", width: "4rem", sortName: "type", cell: ({ type }) => type },
+    {
+      title: "Class",
+      width: "minmax(0, 2fr)",
+      sortName: "type",
+      cell: ({ type, plugin }) => (
+        <>
+          {plugin.split(".").at(-1)} <span className="quiet">{type}</span>
+        </>
+      ),
+    },
+    { title: "Topics", width: "minmax(0, 2fr)", cell: formatTopics },
     { title: "Tasks", width: "3.5rem", isAmount: true, cell: ({ tasks }) => formatCount(tasks) },
     {
       title: "Records",
@@ -148,32 +166,55 @@ function changes(change: (change: Change) => void): Column<Connector> {
   return {
     title: "Changes",
     width: "18.5rem",
-    cell(connector) {
-      const possible: readonly Action[] = isIdle(connector) ? ["resume", "remove"] : ["restart", "stop", "remove"];
-      return (
-        <div className="actions">
-          <Link
-            className="button small"
-            href={`/connectors/${encodeURIComponent(connector.name)}/settings`}
-            aria-label={`Settings of ${connector.name}`}
-          >
-            Settings
-          </Link>
-          {possible.map((action) => (
-            <button
-              key={action}
-              type="button"
-              className="button small"
-              aria-label={`${actions[action].name} ${connector.name}`}
-              onClick={() => change({ connector: connector.name, action })}
-            >
-              {actions[action].name}
-            </button>
-          ))}
-        </div>
-      );
-    },
+    cell: (connector) => (
+      <ConnectorActions
+        connector={connector}
+        choose={(action) => change({ connector: connector.name, action })}
+        isSmall
+      />
+    ),
   };
+}
+
+interface ConnectorActionsProps {
+  readonly connector: Connector;
+  readonly choose: (action: Action) => void;
+  readonly isSmall?: boolean;
+}
+
+export function ConnectorActions({ connector, choose, isSmall = false }: ConnectorActionsProps) {
+  const possible: readonly Action[] = isIdle(connector) ? ["resume", "remove"] : ["restart", "stop", "remove"];
+  const className = isSmall ? "button small" : "button";
+  return (
+    <div className="actions">
+      <Link
+        className={className}
+        href={`/connectors/${encodeURIComponent(connector.name)}/settings`}
+        aria-label={`Settings of ${connector.name}`}
+      >
+        Settings
+      </Link>
+      {possible.map((action) => (
+        <button
+          key={action}
+          type="button"
+          className={className}
+          aria-label={`${actions[action].name} ${connector.name}`}
+          onClick={() => choose(action)}
+        >
+          {actions[action].name}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+/** The connector's page has all of them in the data flow. */
+const topicsMax = 2;
+
+function formatTopics({ topics }: Connector): string {
+  const more = topics.length > topicsMax ? ` and ${formatCount(topics.length - topicsMax)} more` : "";
+  return topics.slice(0, topicsMax).join(", ") + more;
 }
 
 function NoWorker() {

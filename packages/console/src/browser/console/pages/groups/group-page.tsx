@@ -7,6 +7,8 @@ import { useMayChange } from "../../parts/change-dialog.tsx";
 import { Heading } from "../../parts/heading.tsx";
 import { sortedBy, useListView } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
+import { nameInAddress } from "../../parts/name-path.ts";
+import { Neighbours } from "../../parts/neighbours.tsx";
 import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { Assignment } from "./assignment.tsx";
 import { DeleteGroup, DeleteOffsets } from "./group-changes.tsx";
@@ -17,7 +19,6 @@ import {
   GroupStateBadge,
   groupCommand,
   groupPath,
-  nameInAddress,
   records,
 } from "./group-words.tsx";
 import { ShareGroupRecordStates } from "./shared-records.tsx";
@@ -38,6 +39,7 @@ export function GroupPage() {
       <Heading title={name} about={state?.group && <About group={state.group} />}>
         <Actions name={name} state={state} />
       </Heading>
+      <Neighbours kind="group" name={name} />
       {error !== undefined && <ErrorNotice error={error} />}
       {state?.trouble && <ErrorNotice error={{ message: `${state.trouble} Retrying …` }} />}
       {state === undefined && error === undefined && <Waiting what="the group" />}

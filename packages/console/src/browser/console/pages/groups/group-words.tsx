@@ -1,17 +1,12 @@
 /** Names, links and descriptions of groups. */
 import { formatCount, formatDuration } from "../../../look/format.ts";
 import type { FeedState } from "../../api.ts";
-import { segments } from "../../root.ts";
+import { pathSegmentOf } from "../../parts/name-path.ts";
 
 export type GroupProgress = FeedState<"groupProgress">;
 export type LagForecast = NonNullable<GroupProgress["outlook"]>;
 
-/** Browsers resolve "." and ".." as path segments, so these names get a colon in front. No encoded name has a colon. */
-export const groupPath = (name: string): string =>
-  `/groups/${name === "." || name === ".." ? ":" : ""}${encodeURIComponent(name)}`;
-
-/** The group name in the page's path. The router's own decoding fails for some characters. */
-export const nameInAddress = (): string => decodeURIComponent((segments()[1] ?? "").replace(/^:/, ""));
+export const groupPath = (name: string): string => `/groups/${pathSegmentOf(name)}`;
 
 /** The `samsa` command for groups of this type. */
 export const groupCommand = ({ group }: Pick<GroupProgress, "group">): string =>

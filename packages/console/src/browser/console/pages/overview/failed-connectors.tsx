@@ -1,6 +1,7 @@
 /** The connectors that do not run, each with its reason. */
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
+import { pathSegmentOf } from "../../parts/name-path.ts";
 import { type Connector, errorMessagesIn } from "../connectors/connector-words.ts";
 
 const shownMax = 6;
@@ -18,7 +19,7 @@ export function FailedConnectors({ connectors }: { readonly connectors: readonly
       <ul>
         {troubled.slice(0, shownMax).map(({ name, state, reasons }) => (
           <li key={name}>
-            The connector <Link href={`/connectors?find=${encodeURIComponent(name)}`}>{name}</Link>{" "}
+            The connector <Link href={`/connectors/${pathSegmentOf(name)}`}>{name}</Link>{" "}
             {state === "FAILED" ? "has failed" : "is retrying"}
             {reasons.length > 0 && `: ${firstLineOf(reasons[0] ?? "")}`}
           </li>

@@ -4,6 +4,7 @@ import type { ApiResult } from "../../api.ts";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
+import { Figures } from "../../parts/figures.tsx";
 import { ErrorNotice, type Refusal } from "../../parts/notices.tsx";
 import { querySnippets } from "./query-snippets.ts";
 import "./table.css";
@@ -28,7 +29,7 @@ export function TableDialog({ topic, table, address, error, close }: TableDialog
       {table === null && error === null && (
         <p>The table is not ready. If that takes longer than a minute, see the node's log.</p>
       )}
-      {table !== null && <TableState table={table} address={address} />}
+      {table !== null && <TableState table={table} address={address} level={3} />}
       <div className="actions">
         <button type="button" className="button" onClick={close}>
           Close
@@ -38,7 +39,15 @@ export function TableDialog({ topic, table, address, error, close }: TableDialog
   );
 }
 
-function TableState({ table, address }: { readonly table: Table; readonly address: string }) {
+interface TableStateProps {
+  readonly table: Table;
+  readonly address: string;
+  /** The level of its headings. */
+  readonly level: 2 | 3;
+}
+
+export function TableState({ table, address, level }: TableStateProps) {
+  const Title = `h${level}` as const;
   const { name, columns, rows, files, bytes, lag, unfitRows, problem, warnings = [] } = table;
   const { data: shown } = useConsole();
   const figures = {
@@ -54,14 +63,7 @@ function TableState({ table, address }: { readonly table: Table; readonly addres
       {warnings.map((message) => (
         <ErrorNotice key={message} error={{ message }} />
       ))}
-      <dl className="figures">
-        {Object.entries(figures).map(([title, value]) => (
-          <div key={title}>
-            <dt>{title}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-      </dl>
+      <Figures values={figures} />
       {(lag ?? 0) > 0 && (
         <p className="quiet">The lag is what the table does not have yet. A query through the catalog adds it first.</p>
       )}
@@ -72,12 +74,12 @@ function TableState({ table, address }: { readonly table: Table; readonly addres
       )}
       {querySnippets({ address, table: name, userName: shown?.userName ?? null }).map(({ engine, text }) => (
         <section key={engine} className="table-lines" aria-label={engine}>
-          <h3>{engine}</h3>
+          <Title>{engine}</Title>
           <CopyButton text={() => text} label={`Copy the lines for ${engine}`} />
           <code>{text}</code>
         </section>
       ))}
-      <h3>Columns</h3>
+      <Title>Columns</Title>
       <ul className="table-columns">
         {columns.map((column) => (
           <li key={column.name}>

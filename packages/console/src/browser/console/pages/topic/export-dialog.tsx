@@ -24,8 +24,8 @@ export function ExportDialog({ topic, partitions, address, close }: ExportDialog
     <Dialog title={`Save messages of ${topic}`} close={close}>
       {fields}
       <p className="quiet">
-        The oldest messages come first. Binary data is saved as base64. The browser shows the download's progress, and
-        can cancel it.
+        The oldest messages come first. Keys and values with a schema are saved as JSON, and other binary data as
+        base64. The browser shows the download's progress, and can cancel it.
       </p>
       <div className="actions">
         {selection !== undefined &&

@@ -3,8 +3,9 @@ import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import { formatCount } from "../../../look/format.ts";
 import { formatTime } from "./format-time.ts";
 import { LogPanel } from "./log-panel.tsx";
-import { assignGroupColors, formatRecordCount, visibleRecordCount } from "./to-log-view-input.ts";
+import { assignGroupColors } from "./to-log-view-input.ts";
 import { useHistory } from "./use-history.ts";
+import { useRecordCount } from "./use-record-count.ts";
 import type { TopicAddress } from "./use-topic-address.ts";
 
 interface LogStripProps {
@@ -19,6 +20,7 @@ const groupsMax = 3;
 export function LogStrip({ topic, log, address: { isLogOpen, change, goTo } }: LogStripProps) {
   const { partitions } = log;
   const [oldest] = useHistory(topic, partitions.length);
+  const recordCount = useRecordCount(topic, log);
   const groups = assignGroupColors(log.groups.groups).toSorted((a, b) => b.lag - a.lag);
   const others = groups.length - groupsMax;
   return (
@@ -31,7 +33,7 @@ export function LogStrip({ topic, log, address: { isLogOpen, change, goTo } }: L
       >
         <i className="log-fold-sign" />
         <span>
-          {formatRecordCount(visibleRecordCount(log))} in {partitions.length} partition
+          {recordCount} in {partitions.length} partition
           {partitions.length === 1 ? "" : "s"}
         </span>
         {groups.length === 0 && (

@@ -5,6 +5,7 @@ import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { useFeed } from "../../live.ts";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { Heading } from "../../parts/heading.tsx";
+import { Neighbours } from "../../parts/neighbours.tsx";
 import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { TopicTable } from "../table/topic-table.tsx";
 import { formatRecordLocation } from "./address.ts";
@@ -61,6 +62,7 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           </>
         )}
       </Heading>
+      <Neighbours kind="topic" name={topic} />
       {[error, trouble].map((each) => each !== undefined && <ErrorNotice key={each.message} error={each} />)}
       {log?.trouble !== undefined && <ErrorNotice error={{ message: log.trouble }} />}
       {log === undefined && error === undefined && <Waiting what="the log" />}
@@ -69,6 +71,9 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           <div className="topic-places">
             <LogStrip topic={topic} log={log} address={address} />
             <TopicTable topic={topic} />
+            <Link className="button" href={`/sql?topic=${encodeURIComponent(topic)}`}>
+              Query this topic
+            </Link>
           </div>
           <Messages
             topic={topic}

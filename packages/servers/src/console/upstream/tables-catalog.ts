@@ -1,10 +1,10 @@
-/** Lets the console show the tables of topics. */
+/** Lets the console show and rebuild the tables of topics. */
 import { StartError } from "@samsa/commands/calling";
 import { serverUrl } from "@samsa/commands/connect-service";
 import { CatalogResponseError, CatalogUnreachableError, TablesService } from "@samsa/commands/tables-service";
 import type { SharedContext, SignedInUser, TablesCatalog } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
-import { serverAccessFor } from "../http-security/access-to.ts";
+import { serverAccessFor } from "../../http-security/access-to.ts";
 
 export interface ConsoleTablesOptions {
   /** May contain a login, which then all users share. */
@@ -26,16 +26,22 @@ export function tablesCatalogs(
   const accessOf = serverAccessFor(url, tls);
   const catalogFor = (user?: SignedInUser): TablesCatalog => {
     const service = new TablesService(url.origin, accessOf(user));
+    const ifRunning = async <Result>(request: () => Promise<Result>): Promise<Result | null> =>
+      !isListening()
+        ? null
+        : request().catch((error: unknown) => {
+            // A node starts the server with its first table.
+            if (error instanceof CatalogUnreachableError) return null;
+            throw error instanceof CatalogResponseError && error.status === 401 ? requiresLogin() : error;
+          });
     return {
       address: address ?? service.address,
-      read: async (topic) =>
-        !isListening()
-          ? null
-          : service.read(topic).catch((error: unknown) => {
-              // A node starts the server with its first table.
-              if (error instanceof CatalogUnreachableError) return null;
-              throw error instanceof CatalogResponseError && error.status === 401 ? requiresLogin() : error;
-            }),
+      read: (topic) => ifRunning(() => service.read(topic)),
+      list: () => ifRunning(() => service.list()),
+      async rebuild(topic) {
+        if ((await ifRunning(() => service.rebuild(topic))) === null)
+          throw new StartError(`The catalog of tables at ${service.address} does not respond.`);
+      },
     };
   };
   return signsIn ? { tablesFor: catalogFor } : { tables: catalogFor() };

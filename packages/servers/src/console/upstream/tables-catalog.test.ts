@@ -9,11 +9,11 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake";
 import { FolderStore } from "@samsa/stores";
 import { startNode } from "samsa";
-import { clusterLogin } from "../http-security/cluster-login.ts";
-import { UserSessions } from "../http-security/user-sessions.ts";
-import { createAuthenticator } from "../tables-server/login.ts";
-import { createTablesServer } from "../tables-server/server.ts";
-import { createConsoleHttpServer } from "./http-server.ts";
+import { clusterLogin } from "../../http-security/cluster-login.ts";
+import { UserSessions } from "../../http-security/user-sessions.ts";
+import { createAuthenticator } from "../../tables-server/login.ts";
+import { createTablesServer } from "../../tables-server/server.ts";
+import { createConsoleHttpServer } from "../http-server.ts";
 import { tablesCatalogs } from "./tables-catalog.ts";
 
 const users = { admin: "admin", mia: "secret" };

@@ -17,9 +17,10 @@ import {
 import { type ConnectError, hasSecretName, isReference, type ListedPlugin, type Validation } from "@samsa/connect";
 import type { ConnectWorker, SharedContext } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
-import { allPermissions, type Permission, type Permissions, permissionsOf } from "../connect-server/permissions.ts";
-import { redactForViewer } from "../connect-server/viewer-responses.ts";
-import { serverAccessFor } from "../http-security/access-to.ts";
+import { allPermissions, type Permission, type Permissions, permissionsOf } from "../../connect-server/permissions.ts";
+import { redactForViewer } from "../../connect-server/viewer-responses.ts";
+import { serverAccessFor } from "../../http-security/access-to.ts";
+import { ConnectorTopics } from "./connector-topics.ts";
 
 export interface ConsoleConnectOptions {
   /** May contain a login, which then all users share. */
@@ -31,6 +32,11 @@ type Shown = Awaited<ReturnType<ConnectWorker["list"]>>[number];
 type Setting = Awaited<ReturnType<ConnectWorker["check"]>>[number];
 type Edited = Parameters<ConnectWorker["edit"]>[0];
 type Action = Parameters<ConnectWorker["change"]>[1];
+
+type ExpandedConnector = ListedConnector & { readonly info?: { readonly config?: Config } };
+
+/** Well above the time that sinks collect a batch by default. */
+const stalledMs = 15_000;
 
 const requests: Readonly<Record<Action, readonly [method: string, path: string]>> = {
   resume: ["PUT", "/resume"],
@@ -58,6 +64,7 @@ export function connectWorkers(
 }
 
 function workerAt(service: ConnectService, permissions: Permissions): ConnectWorker {
+  const connectorTopics = new ConnectorTopics(service);
   const permitted = async <Answer>(permission: Permission, run: () => Promise<Answer>): Promise<Answer> => {
     try {
       await permissions(permission);
@@ -70,14 +77,21 @@ function workerAt(service: ConnectService, permissions: Permissions): ConnectWor
     address: service.address,
     list: () =>
       permitted("DESCRIBE", async () => {
-        const path = "/connectors?expand=status&expand=progress";
+        const path = "/connectors?expand=status&expand=info&expand=progress";
         // With a login in the URL the worker does not know the user.
         const response = await redactForViewer(
           permissions,
-          await service.request<Record<string, ListedConnector>>("GET", path),
+          await service.request<Record<string, ExpandedConnector>>("GET", path),
         );
         const nowMs = Date.now();
-        return Object.values(response).map((connector) => shownConnector(connector, nowMs));
+        const connectors = Object.values(response);
+        const configured = connectors.map(({ status: { name, type }, info }) => ({
+          name,
+          type,
+          config: info?.config ?? {},
+        }));
+        const topics = await connectorTopics.of(configured, nowMs);
+        return connectors.map((connector) => shownConnector(connector, topics.get(connector.status.name) ?? [], nowMs));
       }),
     change: (connector, action) =>
       permitted("ALTER", async () => {
@@ -141,12 +155,19 @@ async function editedConfiguration(
   return { ...Object.fromEntries(passwords), ...settings, "connector.class": plugin };
 }
 
-function shownConnector(connector: ListedConnector, nowMs: number): Shown {
-  const { status, progress } = connector;
+function shownConnector(connector: ExpandedConnector, topics: readonly string[], nowMs: number): Shown {
+  const { status, progress, info: { config = {} } = {} } = connector;
+  const isSink = status.type === "sink";
+  const state = worstConnectorState(connector);
   return {
     name: status.name,
     type: status.type,
-    state: worstConnectorState(connector),
+    plugin: config["connector.class"] ?? "",
+    topics,
+    deadLetterTopic: config["errors.deadletterqueue.topic.name"] || null,
+    groupId: isSink ? (config["consumer.override.group.id"] ?? `connect-${status.name}`) : null,
+    isStalled: isSink && state === "RUNNING" && (progress?.behind_ms ?? 0) >= stalledMs,
+    state,
     tasks: status.tasks.length,
     workers: Array.from(workersOf(connector), ([worker, tasks]) => ({ worker, tasks })),
     reasons: failureReasonsOf(connector),

@@ -1,6 +1,6 @@
 /** Lets the console decode keys and values by their schemas. */
 import { KafkaError, type RecordOrigin } from "@samsa/client";
-import { forwardedFor, type NodeCredential } from "@samsa/client/connections";
+import type { NodeCredential } from "@samsa/client/connections";
 import type { SchemaReader, SharedContext, SignedInUser } from "@samsa/console/server";
 import { createRealWorld, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
@@ -8,8 +8,8 @@ import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/regi
 import { textWriter } from "@samsa/registry/text-writer";
 import { readSchemaPrefix } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
-import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
-import { isLoopback } from "../http-security/open-listener.ts";
+import { isLoopback } from "../../http-security/open-listener.ts";
+import { forwardedHeaders } from "./forwarded-headers.ts";
 
 export interface ConsoleRegistryOptions {
   readonly url: string;
@@ -19,23 +19,29 @@ export interface ConsoleRegistryOptions {
 }
 
 /**
- * `signsIn`: users log in to the cluster, and with the same password to its registry. An address with a login of its own
- * is for all users. Passwords are not sent unencrypted to other machines.
+ * Users log in to the cluster, and with the same password to its registry. An address with a login of its own is for all
+ * users. Passwords are not sent unencrypted to other machines.
  */
-export function schemaReaders(
+export function registryOptionsFor(
   { url, tls, voucher }: ConsoleRegistryOptions,
+  user?: SignedInUser,
+): RegistryOptions {
+  const options = { url, logger: silentLogger, ...(tls === undefined ? {} : { tls }) };
+  if (user === undefined || !takesUserLogins(url)) return options;
+  return { ...options, username: user.name, password: user.password, headers: forwardedHeaders(voucher, user) };
+}
+
+function takesUserLogins(url: string): boolean {
+  const { urls } = registrySettings({ url }, silentLogger);
+  return !url.includes("@") && urls.every(({ protocol, hostname }) => protocol === "https:" || isLoopback(hostname));
+}
+
+export function schemaReaders(
+  options: ConsoleRegistryOptions,
   signsIn: boolean,
 ): Pick<SharedContext, "schemas" | "schemasFor"> {
-  const options = { url, logger: silentLogger, ...(tls === undefined ? {} : { tls }) };
-  const { urls } = registrySettings(options, silentLogger);
-  const isSafe = urls.every(({ protocol, hostname }) => protocol === "https:" || isLoopback(hostname));
-  if (!signsIn || !isSafe || url.includes("@")) return { schemas: schemaReader(options) };
-  const headersFor = ({ name: username, address }: SignedInUser) =>
-    voucher === undefined ? {} : { headers: { [forwardedForHeader]: forwardedFor(voucher, { username, address }) } };
-  return {
-    schemasFor: (user) =>
-      schemaReader({ ...options, username: user.name, password: user.password, ...headersFor(user) }),
-  };
+  if (!signsIn || !takesUserLogins(options.url)) return { schemas: schemaReader(registryOptionsFor(options)) };
+  return { schemasFor: (user) => schemaReader(registryOptionsFor(options, user)) };
 }
 
 function schemaReader(options: RegistryOptions): SchemaReader {

@@ -1,0 +1,118 @@
+/** Where data comes from and where it goes: connectors, topics, queries, applications, groups and tables. */
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { useRef } from "react";
+import { Link } from "wouter";
+import { formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
+import { flowKinds, flowNodePath, ProblemMark } from "../../parts/flow-nodes.tsx";
+import { Heading } from "../../parts/heading.tsx";
+import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { useSearchParams } from "../../parts/search-params.ts";
+import { useSlashShortcut } from "../../parts/use-slash.ts";
+import { FlowPicture } from "./flow-picture.tsx";
+import "./flow.css";
+
+type Flow = ApiResult<"readDataFlow">;
+
+const refreshMs = 2000;
+/** The picture marks the others. */
+const problemsMax = 5;
+
+export function FlowPage() {
+  const [search, change] = useSearchParams();
+  const [find, focus] = [search.get("find") ?? "", search.get("focus")];
+  const { data, error } = useQuery({
+    queryKey: ["flow", find, focus],
+    queryFn: ({ signal }) => callApi("readDataFlow", focus === null ? { find } : { focus }, signal),
+    refetchInterval: refreshMs,
+    placeholderData: keepPreviousData,
+  });
+  const input = useRef<HTMLInputElement>(null);
+  useSlashShortcut(input);
+  const setFind = (text: string): void =>
+    change((next) => {
+      next.delete("focus");
+      if (text === "") next.delete("find");
+      else next.set("find", text);
+    });
+  const isAll = find === "" && focus === null;
+  return (
+    <>
+      <Heading title="Data flow" about="Where the data comes from and where it goes, with rates and lags in records." />
+      <search className="find">
+        <input
+          ref={input}
+          type="search"
+          className="field"
+          aria-label="Find in the data flow"
+          placeholder="Find a topic, connector, query, group or table"
+          aria-keyshortcuts="/"
+          maxLength={200}
+          value={find}
+          onChange={({ target }) => setFind(target.value)}
+          onKeyDown={(event) => {
+            if (event.key !== "ArrowDown") return;
+            event.preventDefault();
+            (document.querySelector<HTMLElement>(".flow-node.match") ?? document.querySelector(".flow-node"))?.focus();
+          }}
+        />
+        <span className="quiet" role="status">
+          {data !== undefined && formatExtent(data, isAll)}
+        </span>
+        {focus !== null && <Link href="/flow">Show everything</Link>}
+      </search>
+      <div className="stack">
+        {error !== null && <ErrorNotice error={error} />}
+        {data === undefined && error === null && <Waiting what="the data flow" />}
+        {data?.missing.map((message) => (
+          <p key={message} className="notice warning" role="status">
+            {message}
+          </p>
+        ))}
+        {data?.total === 0 && (isAll ? <NoFlow /> : <Empty title="Nothing in the data flow has this name" />)}
+        {data !== undefined && data.total > 0 && (
+          <>
+            <Problems flow={data} />
+            <FlowPicture nodes={data.nodes} edges={data.edges} matches={data.matches} />
+          </>
+        )}
+      </div>
+    </>
+  );
+}
+
+function formatExtent({ nodes, total, unconnectedTopics }: Flow, isAll: boolean): string {
+  const sentences = [
+    nodes.length < total &&
+      `${nodes.length} of ${formatCount(total)} are shown, problems first. Search for the others.`,
+    !isAll && total > 0 && nodes.length === total && "With everything upstream and downstream.",
+    unconnectedTopics > 0 &&
+      `${formatCount(unconnectedTopics)} ${unconnectedTopics === 1 ? "topic has" : "topics have"} no known reader or writer.`,
+  ];
+  return sentences.filter(Boolean).join(" ");
+}
+
+function Problems({ flow }: { readonly flow: Flow }) {
+  const nodes = flow.nodes.filter(({ problem }) => problem !== null);
+  if (nodes.length === 0) return null;
+  return (
+    <ul className="entries panel" aria-label="Problems">
+      {nodes.slice(0, problemsMax).map((node) => (
+        <li key={node.id}>
+          <ProblemMark node={node} /> {flowKinds[node.kind].title} <Link href={flowNodePath(node)}>{node.name}</Link>
+          {node.problem?.reason && `: ${node.problem.reason}`}
+        </li>
+      ))}
+      {nodes.length > problemsMax && <li className="quiet">{nodes.length - problemsMax} more are marked below.</li>}
+    </ul>
+  );
+}
+
+function NoFlow() {
+  return (
+    <Empty title="No data flows yet">
+      <p>A topic appears here when a group, a connector, a query or a table reads or writes it. For example:</p>
+      <code>samsa consume greetings --group readers</code>
+    </Empty>
+  );
+}

@@ -1,0 +1,100 @@
+/** The data flow as a picture: a link for each node, above arrows with their rates and lags. */
+import { useMemo, useSyncExternalStore } from "react";
+import { Link } from "wouter";
+import type { FlowEdge, FlowGraph, FlowNode } from "../../../../server/data-flow/flow-graph.ts";
+import { formatCount } from "../../../look/format.ts";
+import { flowKinds, flowNodePath, ProblemMark } from "../../parts/flow-nodes.tsx";
+import { edgeKey, layoutFlow, nodeSize } from "./flow-layout.ts";
+
+const narrow = matchMedia("(max-width: 52rem)");
+
+function onResize(listener: () => void): () => void {
+  narrow.addEventListener("change", listener);
+  return () => narrow.removeEventListener("change", listener);
+}
+
+interface FlowPictureProps extends FlowGraph {
+  /** The ids of the nodes that were searched. */
+  readonly matches: readonly string[];
+}
+
+export function FlowPicture({ nodes, edges, matches }: FlowPictureProps) {
+  const isVertical = useSyncExternalStore(onResize, () => narrow.matches);
+  // Nothing moves when only the numbers or the states change.
+  const shape = JSON.stringify([nodes.map(({ id }) => id).sort(), edges.map(({ from, to }) => [from, to]).sort()]);
+  const layout = useMemo(
+    () => layoutFlow(...(JSON.parse(shape) as [string[], [string, string][]]), isVertical),
+    [shape, isVertical],
+  );
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const isFailed = ({ from, to }: FlowEdge) => [from, to].some((id) => byId.get(id)?.problem?.severity === "failure");
+  const [along, across] = isVertical ? (["y", "x"] as const) : (["x", "y"] as const);
+  // The Tab key follows the flow.
+  const placed = nodes
+    .map((node) => ({ node, x: 0, y: 0, ...layout.nodes.get(node.id) }))
+    .toSorted((a, b) => a[along] - b[along] || a[across] - b[across]);
+  const { width, height } = layout;
+  return (
+    <section className="flow panel" aria-label="The data flow">
+      <div style={{ width, height }}>
+        <svg width={width} height={height} aria-hidden="true">
+          {["flow-arrow", "flow-arrow-failed"].map((id) => (
+            <marker key={id} id={id} markerWidth="6" markerHeight="6" refX="5.5" refY="3" orient="auto">
+              <path d="M0,0L6,3L0,6z" />
+            </marker>
+          ))}
+          {edges.map((edge) => {
+            const key = edgeKey(edge.from, edge.to);
+            return <path key={key} d={layout.edges.get(key)?.path} className={isFailed(edge) ? "failed" : undefined} />;
+          })}
+        </svg>
+        {edges.map((edge) => {
+          const key = edgeKey(edge.from, edge.to);
+          const { x: left, y: top } = layout.edges.get(key) ?? {};
+          return (
+            <p key={key} className="flow-label" style={{ left, top }} aria-hidden="true">
+              {edge.recordsPerSecond !== null && <span>{formatRate(edge.recordsPerSecond)}/s</span>}
+              {edge.lag !== null && (
+                <span className={edge.lag > 0 ? "lagging" : undefined}>lag {formatShort(edge.lag)}</span>
+              )}
+            </p>
+          );
+        })}
+        {placed.map(({ node, x, y }) => (
+          <Link
+            key={node.id}
+            href={flowNodePath(node)}
+            className={`flow-node ${node.kind} ${node.problem?.severity ?? ""} ${matches.includes(node.id) ? "match" : ""}`}
+            style={{ left: x, top: y, ...nodeSize }}
+            title={describe(node, edges, byId)}
+          >
+            <span className="flow-kind">
+              {flowKinds[node.kind].title} <ProblemMark node={node} />
+            </span>{" "}
+            <span className="flow-name">{node.name}</span>
+          </Link>
+        ))}
+      </div>
+    </section>
+  );
+}
+
+const shortNumbers = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+const formatShort = (count: number): string => (count < 10_000 ? formatCount(count) : shortNumbers.format(count));
+
+function formatRate(perSecond: number): string {
+  if (perSecond > 0 && perSecond < 0.1) return "< 0.1";
+  return formatShort(perSecond < 10 ? Math.round(perSecond * 10) / 10 : Math.round(perSecond));
+}
+
+/** The whole name, the problem and the arrows in words, also for screen readers. */
+function describe(node: FlowNode, edges: readonly FlowEdge[], byId: ReadonlyMap<string, FlowNode>): string {
+  const arrows = edges
+    .filter(({ from }) => from === node.id)
+    .map(({ to, recordsPerSecond, lag }) => {
+      const { kind, name } = byId.get(to) ?? node;
+      const rate = recordsPerSecond === null ? "" : `, ${formatRate(recordsPerSecond)} records a second`;
+      return `To ${kind} ${name}${rate}${lag === null ? "" : `, lag ${formatCount(lag)}`}`;
+    });
+  return [node.name, ...(node.problem === null ? [] : [node.problem.reason]), ...arrows].join("\n");
+}

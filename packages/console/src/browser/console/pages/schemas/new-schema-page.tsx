@@ -1,0 +1,192 @@
+/** The editor for a new version of a subject, or for a new subject. The registry checks the schema while it is typed. */
+import { useQuery, useQueryClient } from "@tanstack/react-query";
+import { useEffect, useState } from "react";
+import { useLocation } from "wouter";
+import type { NewSchema, SchemaCheck } from "../../../../server/schema-registry.ts";
+import { callApi } from "../../api.ts";
+import { Editor } from "../../editor/editor.tsx";
+import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
+import { Heading } from "../../parts/heading.tsx";
+import { Labelled } from "../../parts/labelled.tsx";
+import { nameInAddress } from "../../parts/name-path.ts";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { SchemaDiff, schemaTypes, subjectPath, useSchema, WithRegistry } from "./registry-parts.tsx";
+import { formatSchema, locateSchemaError, type SchemaError } from "./schema-text.ts";
+
+const typingPauseMs = 300;
+const fileNames = { AVRO: "schema.avsc", JSON: "schema.json", PROTOBUF: "schema.proto" } as const;
+const example =
+  '{\n  "type": "record",\n  "name": "Order",\n  "fields": [\n    { "name": "id", "type": "long" }\n  ]\n}';
+
+export function NewSubjectPage() {
+  return (
+    <>
+      <Heading title="Register a schema" about="The subject for the values of the topic orders is orders-value." />
+      <WithRegistry>
+        <SchemaForm first={{ subject: "", schemaType: "AVRO", schema: example, references: [] }} />
+      </WithRegistry>
+    </>
+  );
+}
+
+export function NewVersionPage() {
+  const subject = nameInAddress();
+  return (
+    <>
+      <Heading title={`New version of ${subject}`} about="The registry checks the schema while you type." />
+      <WithRegistry>
+        <NewVersion key={subject} subject={subject} />
+      </WithRegistry>
+    </>
+  );
+}
+
+function NewVersion({ subject }: { readonly subject: string }) {
+  const { data, error } = useSchema(subject, "latest");
+  if (data === undefined) return error === null ? <Waiting what="the latest version" /> : <ErrorNotice error={error} />;
+  const { schemaType, references } = data;
+  return <SchemaForm first={{ subject, schemaType, references, schema: formatSchema(data.schema) }} />;
+}
+
+function useAfterPause<Value>(value: Value): Value {
+  const [settled, setSettled] = useState(value);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(value), typingPauseMs);
+    return () => clearTimeout(timer);
+  }, [value]);
+  return settled;
+}
+
+/** `first` has no subject for a new one. */
+function SchemaForm({ first }: { readonly first: NewSchema }) {
+  const [draft, setDraft] = useState(first);
+  const { subject, schemaType, schema } = draft;
+  const isNewSubject = first.subject === "";
+  const isChanged = isNewSubject ? subject !== "" : schema !== first.schema;
+  const checked = useAfterPause(draft);
+  const { data, error } = useQuery({
+    queryKey: ["schema-check", checked],
+    queryFn: ({ signal }) => callApi("checkSchema", checked, signal),
+    enabled: isChanged && checked === draft,
+    gcTime: 0,
+  });
+  const check = isChanged && checked === draft ? data : undefined;
+  const invalid =
+    check?.outcome === "invalid" ? locateSchemaError(check.messages.join(" "), schema, schemaType) : undefined;
+  const [isConfirming, setConfirming] = useState(false);
+  const isReady = useMayChange() && check?.outcome === "compatible";
+  return (
+    <div className="stack">
+      {isNewSubject && (
+        <div className="side-by-side schema-names">
+          <Labelled title="Subject">
+            <input
+              className="field"
+              value={subject}
+              onChange={({ target }) => setDraft({ ...draft, subject: target.value.trim() })}
+            />
+          </Labelled>
+          <Labelled title="Type">
+            <select
+              className="field"
+              value={schemaType}
+              onChange={({ target }) => setDraft({ ...draft, schemaType: target.value as typeof schemaType })}
+            >
+              {Object.entries(schemaTypes).map(([value, title]) => (
+                <option key={value} value={value}>
+                  {title}
+                </option>
+              ))}
+            </select>
+          </Labelled>
+        </div>
+      )}
+      <Editor
+        label="Schema"
+        value={schema}
+        change={(text) => setDraft({ ...draft, schema: text })}
+        error={invalid?.position}
+        submit={() => setConfirming(isReady)}
+      />
+      <div className="schema-check">
+        {error !== null && <ErrorNotice error={error} />}
+        <div role="status">
+          {!isChanged && <p className="quiet">{isNewSubject ? "Enter the subject." : "This is the latest version."}</p>}
+          {isChanged && error === null && <CheckResult check={check} invalid={invalid} />}
+        </div>
+        <button type="button" className="button main" disabled={!isReady} onClick={() => setConfirming(true)}>
+          Register …
+        </button>
+      </div>
+      {isConfirming && (
+        <Register draft={draft} before={isNewSubject ? undefined : first.schema} close={() => setConfirming(false)} />
+      )}
+    </div>
+  );
+}
+
+interface CheckResultProps {
+  readonly check: SchemaCheck | undefined;
+  readonly invalid: SchemaError | undefined;
+}
+
+function CheckResult({ check, invalid }: CheckResultProps) {
+  if (check === undefined) return <p className="quiet">Checking …</p>;
+  if (invalid !== undefined) {
+    const { position, message } = invalid;
+    return (
+      <p>
+        <span className="mark bad">Invalid</span> {position && `Line ${position.line}, column ${position.column}: `}
+        {message}
+      </p>
+    );
+  }
+  if (check.outcome === "compatible")
+    return (
+      <p>
+        <span className="mark good">Compatible</span> The registry accepts this schema.
+      </p>
+    );
+  return (
+    <>
+      <span className="mark bad">Not compatible</span>
+      {check.messages.map((message) => (
+        <p key={message}>{message}</p>
+      ))}
+    </>
+  );
+}
+
+interface RegisterProps {
+  readonly draft: NewSchema;
+  /** The text of the latest version. */
+  readonly before: string | undefined;
+  readonly close: () => void;
+}
+
+function Register({ draft, before, close }: RegisterProps) {
+  const { subject, schemaType, schema, references } = draft;
+  const [, go] = useLocation();
+  const queries = useQueryClient();
+  const referenceOptions = references.flatMap((each) => [
+    "--reference",
+    `${each.name}=${each.subject}:${each.version}`,
+  ]);
+  return (
+    <ChangeDialog
+      title={`Register this version of ${subject}?`}
+      command={["schemas", "register", subject, fileNames[schemaType], ...referenceOptions]}
+      action="Register"
+      change={async () => {
+        const { version } = await callApi("registerSchema", draft);
+        queries.removeQueries({ queryKey: ["schemas"] });
+        go(`${subjectPath(subject)}?version=${version}`, { replace: true });
+        return [];
+      }}
+      done={close}
+      close={close}
+    >
+      {before !== undefined && <SchemaDiff older={before} newer={formatSchema(schema)} />}
+    </ChangeDialog>
+  );
+}

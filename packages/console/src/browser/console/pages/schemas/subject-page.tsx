@@ -1,0 +1,168 @@
+/** A subject: one of its versions, the difference to another one, and its compatibility level. */
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { Link } from "wouter";
+import { type ApiResult, callApi } from "../../api.ts";
+import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
+import { CopyButton } from "../../parts/copy-button.tsx";
+import { Heading } from "../../parts/heading.tsx";
+import { Labelled } from "../../parts/labelled.tsx";
+import { nameInAddress } from "../../parts/name-path.ts";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { useSearchParams } from "../../parts/search-params.ts";
+import { SchemaDiff, schemaTypes, subjectPath, useSchema, WithRegistry } from "./registry-parts.tsx";
+import { formatSchema } from "./schema-text.ts";
+
+const levels: Readonly<Record<string, string>> = {
+  BACKWARD: "A new version must read the records of the previous one.",
+  BACKWARD_TRANSITIVE: "A new version must read the records of all earlier ones.",
+  FORWARD: "The previous version must read the records of a new one.",
+  FORWARD_TRANSITIVE: "All earlier versions must read the records of a new one.",
+  FULL: "A new version and the previous one must read each other's records.",
+  FULL_TRANSITIVE: "A new version and all earlier ones must read each other's records.",
+  NONE: "Any valid schema is accepted, even if consumers then cannot read the records.",
+};
+
+export function SubjectPage() {
+  const subject = nameInAddress();
+  return (
+    <WithRegistry>
+      <Subject key={subject} subject={subject} />
+    </WithRegistry>
+  );
+}
+
+function Subject({ subject }: { readonly subject: string }) {
+  const { data, error, refetch } = useQuery({
+    queryKey: ["schemas", "subject", subject],
+    queryFn: () => callApi("describeSubject", { subject }),
+  });
+  const mayChange = useMayChange();
+  const [level, setLevel] = useState<string>();
+  return (
+    <>
+      <Heading title={subject} about={data && <About {...data} />}>
+        {mayChange && data !== undefined && (
+          <>
+            <button type="button" className="button" onClick={() => setLevel(data.compatibility)}>
+              Compatibility …
+            </button>
+            <Link className="button main" href={`${subjectPath(subject)}/new`}>
+              New version
+            </Link>
+          </>
+        )}
+      </Heading>
+      {error !== null && <ErrorNotice error={error} />}
+      {data === undefined && error === null && <Waiting what="the subject" />}
+      {data !== undefined && <Versions subject={subject} versions={data.versions} />}
+      {level !== undefined && (
+        <ChangeDialog
+          title={`The compatibility level of ${subject}`}
+          command={["schemas", "level", subject, level]}
+          action="Set the level"
+          change={() => callApi("setCompatibility", { subject, level })}
+          done={() => {
+            setLevel(undefined);
+            void refetch();
+          }}
+          close={() => setLevel(undefined)}
+        >
+          <Labelled title="Level">
+            <select className="field" value={level} onChange={({ target }) => setLevel(target.value)}>
+              {Object.keys(levels).map((each) => (
+                <option key={each}>{each}</option>
+              ))}
+            </select>
+          </Labelled>
+          <p>{levels[level]}</p>
+        </ChangeDialog>
+      )}
+    </>
+  );
+}
+
+function About({ topic, compatibility }: ApiResult<"describeSubject">) {
+  return (
+    <>
+      {topic === null ? (
+        "No topic has the name of this subject."
+      ) : (
+        <>
+          Used by the topic <Link href={`/topics/${topic}`}>{topic}</Link>.
+        </>
+      )}{" "}
+      <span className="mark">{compatibility}</span> {levels[compatibility]}
+    </>
+  );
+}
+
+function Versions({ subject, versions }: { readonly subject: string; readonly versions: readonly number[] }) {
+  const [search, change] = useSearchParams();
+  const chosen = (name: string) => versions.find((each) => String(each) === search.get(name));
+  const version = chosen("version") ?? versions.at(-1) ?? 1;
+  const other = search.has("compare") ? chosen("compare") : versions.findLast((each) => each < version);
+  const [{ data, error }, compared] = [useSchema(subject, version), useSchema(subject, other)];
+  const options = versions.toReversed().map((each) => (
+    <option key={each} value={each}>
+      Version {each}
+    </option>
+  ));
+  const show = (value: string): void =>
+    change((next) => {
+      next.set("version", value);
+      next.delete("compare");
+    });
+  return (
+    <div className="stack">
+      <div className="actions">
+        <select className="field" aria-label="Version" value={version} onChange={({ target }) => show(target.value)}>
+          {options}
+        </select>
+        {versions.length > 1 && (
+          <label>
+            compared with{" "}
+            <select
+              className="field"
+              value={other ?? ""}
+              onChange={({ target }) => change((next) => next.set("compare", target.value))}
+            >
+              <option value="">nothing</option>
+              {options}
+            </select>
+          </label>
+        )}
+        {data !== undefined && (
+          <>
+            <span className="quiet">
+              {schemaTypes[data.schemaType]}, id {data.id}
+            </span>
+            <CopyButton text={() => formatSchema(data.schema)} label="Copy the schema" />
+          </>
+        )}
+      </div>
+      {[error, compared.error].map((each) => each !== null && <ErrorNotice key={each.message} error={each} />)}
+      {data !== undefined &&
+        (compared.data === undefined ? (
+          <pre className="code-block">{formatSchema(data.schema)}</pre>
+        ) : (
+          <SchemaDiff older={withReferences(compared.data)} newer={withReferences(data)} />
+        ))}
+      {data?.references.map(({ name, subject: referenced, version: at }) => (
+        <p key={name}>
+          <code>{name}</code> refers to{" "}
+          <Link href={`${subjectPath(referenced)}?version=${at}`}>
+            {referenced} version {at}
+          </Link>
+          .
+        </p>
+      ))}
+    </div>
+  );
+}
+
+/** Two versions may differ only in their references. */
+function withReferences({ schema, references }: ApiResult<"readSchema">): string {
+  const lines = references.map(({ name, subject, version }) => `// ${name}: ${subject} version ${version}`);
+  return [...lines, formatSchema(schema)].join("\n");
+}

@@ -1,0 +1,118 @@
+/** The persistent queries: their list, and the page of one with the rows that it could not process. */
+import { type UseQueryResult, useQuery } from "@tanstack/react-query";
+import { Link } from "wouter";
+import { formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
+import { Figures } from "../../parts/figures.tsx";
+import { Heading } from "../../parts/heading.tsx";
+import { type Column, LongTable } from "../../parts/long-table.tsx";
+import { nameInAddress, pathSegmentOf } from "../../parts/name-path.ts";
+import { Neighbours } from "../../parts/neighbours.tsx";
+import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { WithSqlServer } from "./with-sql-server.tsx";
+
+type Query = ApiResult<"listQueries">[number];
+
+const refreshMs = 3000;
+
+function useQueries(): UseQueryResult<readonly Query[]> {
+  return useQuery({
+    queryKey: ["sql", "queries"],
+    queryFn: () => callApi("listQueries", {}),
+    refetchInterval: refreshMs,
+  });
+}
+
+const formatLag = ({ lag }: Query): string => (lag === null ? "unknown" : formatCount(lag));
+
+function QueryState({ query: { state, rowErrors } }: { readonly query: Query }) {
+  if (state === "ERROR") return <span className="mark bad">Failed</span>;
+  if (state !== "RUNNING") return <span className="mark">{state === "PAUSED" ? "Paused" : state}</span>;
+  if (rowErrors.length > 0) return <span className="mark warn">Running, with row errors</span>;
+  return <span className="mark good">Running</span>;
+}
+
+const columns: readonly Column<Query>[] = [
+  {
+    title: "Query",
+    width: "minmax(0, 2fr)",
+    cell: ({ id }) => <Link href={`/queries/${pathSegmentOf(id)}`}>{id}</Link>,
+  },
+  {
+    title: "State",
+    width: "minmax(0, 4fr)",
+    cell: (query) => (
+      <>
+        <QueryState query={query} /> {query.failure ?? query.rowErrors[0]?.message}
+      </>
+    ),
+  },
+  { title: "Reads", width: "minmax(0, 2fr)", cell: ({ inputTopics }) => inputTopics.join(", ") },
+  { title: "Writes", width: "minmax(0, 2fr)", cell: ({ outputTopics }) => outputTopics.join(", ") },
+  { title: "Lag", width: "6rem", isAmount: true, cell: formatLag },
+];
+
+export function PersistentQueries() {
+  const { data, error } = useQueries();
+  return (
+    <section aria-label="Persistent queries">
+      <h2 className="section">Persistent queries</h2>
+      {error !== null && <ErrorNotice error={error} />}
+      {data === undefined && error === null && <Waiting what="the queries" />}
+      {data?.length === 0 && (
+        <p className="quiet">
+          There is none. <code>CREATE TABLE … AS SELECT</code> and <code>CREATE STREAM … AS SELECT</code> start one.
+        </p>
+      )}
+      {data !== undefined && data.length > 0 && (
+        <LongTable label="Persistent queries" rows={data} columns={columns} keyOf={({ id }) => id} />
+      )}
+    </section>
+  );
+}
+
+export function QueryPage() {
+  const id = nameInAddress();
+  return (
+    <>
+      <Heading title={id} about="A persistent query.">
+        <Link className="button" href="/sql">
+          Open the editor
+        </Link>
+      </Heading>
+      <Neighbours kind="query" name={id} />
+      <WithSqlServer>
+        <QueryDetails id={id} />
+      </WithSqlServer>
+    </>
+  );
+}
+
+function QueryDetails({ id }: { readonly id: string }) {
+  const { data, error } = useQueries();
+  const query = data?.find((each) => each.id === id);
+  if (error !== null) return <ErrorNotice error={error} />;
+  if (data === undefined) return <Waiting what="the query" />;
+  if (query === undefined) return <Empty title="There is no such query" />;
+  const { statement, failure, rowErrors } = query;
+  return (
+    <div className="stack">
+      {failure !== null && <ErrorNotice error={{ message: failure }} />}
+      <Figures values={{ State: <QueryState query={query} />, Lag: formatLag(query) }} />
+      <pre className="code-block">{statement}</pre>
+      <h2>Rows that it could not process</h2>
+      {rowErrors.length === 0 ? (
+        <p className="quiet">This SQL server has had none since it started the query.</p>
+      ) : (
+        <ul className="entries panel" aria-label="The most recent row errors">
+          {rowErrors.map(({ timestamp, message }, index) => (
+            // biome-ignore lint/suspicious/noArrayIndexKey: errors may have the same time and text
+            <li key={index}>
+              <span className="quiet">{new Date(timestamp).toLocaleString("sv")}</span> {message}
+            </li>
+          ))}
+        </ul>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,112 @@
+/** The SQL editor with its results, and the persistent queries. A link can fill the editor, but never runs it. */
+import { useQuery, useQueryClient } from "@tanstack/react-query";
+import { useEffect, useRef, useState } from "react";
+import type { SqlNames } from "../../../../server/sql-server.ts";
+import { callApi } from "../../api.ts";
+import { Editor } from "../../editor/editor.tsx";
+import { positionInMessage } from "../../editor/text-position.ts";
+import { useConsole } from "../../parts/cluster-command.tsx";
+import { Heading } from "../../parts/heading.tsx";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { useSearchParams } from "../../parts/search-params.ts";
+import { PersistentQueries } from "./queries.tsx";
+import { queryOfTopic, quoteName, sqlCompletions } from "./sql-completions.ts";
+import { SqlResult } from "./sql-result.tsx";
+import { useSqlRun } from "./use-sql-run.ts";
+import { WithSqlServer } from "./with-sql-server.tsx";
+import "./sql.css";
+
+/** By user name. Statements may contain passwords, so they are neither in the URL nor in the browser's storage. */
+const drafts = new Map<string | null, string>();
+
+export function SqlPage() {
+  return (
+    <>
+      <Heading title="SQL" about="Queries over topics, which run once or continue with each new record." />
+      <WithSqlServer>
+        <Workspace />
+      </WithSqlServer>
+    </>
+  );
+}
+
+function Workspace() {
+  const { data: names, error } = useQuery({
+    queryKey: ["sql", "names"],
+    queryFn: () => callApi("listSqlNames", {}),
+    refetchInterval: ({ state }) => (state.error === null ? 30_000 : 3000),
+    // "Query this topic" needs the streams of this moment.
+    gcTime: 0,
+  });
+  if (names === undefined)
+    return error === null ? <Waiting what="the streams and tables" /> : <ErrorNotice error={error} />;
+  return (
+    <>
+      <Statements names={names} />
+      <PersistentQueries />
+    </>
+  );
+}
+
+function Statements({ names }: { readonly names: SqlNames }) {
+  const userName = useConsole().data?.userName ?? null;
+  const [search, changeSearch] = useSearchParams();
+  const topic = search.get("topic");
+  const [text, setText] = useState(() => (topic === null ? (drafts.get(userName) ?? "") : queryOfTopic(names, topic)));
+  const [fromBeginning, setFromBeginning] = useState(true);
+  /** The editor's text at the last run. The position of an error is only valid for it. */
+  const [textOfRun, setTextOfRun] = useState<string>();
+  const area = useRef<HTMLTextAreaElement>(null);
+  const { result, start, stop } = useSqlRun();
+  const queries = useQueryClient();
+  const textCount = result?.texts.length ?? 0;
+  useEffect(() => {
+    if (textCount > 0) void queries.invalidateQueries({ queryKey: ["sql"] });
+  }, [textCount, queries]);
+  const isRunning = result?.status === "running";
+  const run = (): void => {
+    const { selectionStart: from = 0, selectionEnd: to = 0 } = area.current ?? {};
+    // Spaces in the place of the text before the selection keep the positions of errors.
+    const statements = from === to ? text : text.slice(0, from).replaceAll(/[^\n]/g, " ") + text.slice(from, to);
+    // A second Ctrl+Enter must not repeat an INSERT that is on its way.
+    if (statements.trim() === "" || (isRunning && result.columns === null)) return;
+    drafts.set(userName, text);
+    setTextOfRun(text);
+    start({ statements, fromBeginning });
+  };
+  const [first] = names.sources;
+  return (
+    <div className="stack">
+      <Editor
+        ref={area}
+        label="Statements"
+        placeholder={first ? `SELECT * FROM ${quoteName(first.name, names.keywords)} EMIT CHANGES;` : "SHOW TOPICS;"}
+        value={text}
+        change={(changed) => {
+          setText(changed);
+          drafts.set(userName, changed);
+          if (topic !== null) changeSearch((next) => next.delete("topic"));
+        }}
+        error={result?.error && textOfRun === text ? positionInMessage(result.error, text) : undefined}
+        complete={(...at) => sqlCompletions(names, ...at)}
+        submit={run}
+      />
+      <div className="actions">
+        <button type="button" className="button main" aria-keyshortcuts="Control+Enter" onClick={run}>
+          Run
+        </button>
+        <button type="button" className="button" disabled={!isRunning} onClick={stop}>
+          Stop
+        </button>
+        <label>
+          <input type="checkbox" checked={fromBeginning} onChange={({ target }) => setFromBeginning(target.checked)} />{" "}
+          Start with the oldest record
+        </label>
+        <span className="quiet small sql-keys">
+          Ctrl+Enter runs the selection, or everything. Tab completes a name.
+        </span>
+      </div>
+      {result !== undefined && <SqlResult result={result} />}
+    </div>
+  );
+}

@@ -1,0 +1,195 @@
+/** All Iceberg tables with their rows, lag and problems, and the page of one, where it is rebuilt or ended. */
+import { type UseQueryResult, useQuery } from "@tanstack/react-query";
+import { type ReactNode, useMemo, useState } from "react";
+import { Link, useLocation } from "wouter";
+import { formatBytes, formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
+import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
+import { useConsole } from "../../parts/cluster-command.tsx";
+import { Find } from "../../parts/find.tsx";
+import { Heading } from "../../parts/heading.tsx";
+import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
+import { type Column, LongTable } from "../../parts/long-table.tsx";
+import { nameInAddress, pathSegmentOf } from "../../parts/name-path.ts";
+import { Neighbours } from "../../parts/neighbours.tsx";
+import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { TableState } from "./table-dialog.tsx";
+
+type Table = NonNullable<ApiResult<"listTables">["tables"]>[number];
+
+const refreshMs = 3000;
+const byState = { by: "state", isDown: true };
+const nameOf = ({ name }: Table): string => name;
+const severityOf = ({ problem, warnings = [], unfitRows }: Table): number =>
+  problem !== null ? 2 : warnings.length > 0 || unfitRows > 0 ? 1 : 0;
+
+function useTables(): UseQueryResult<ApiResult<"listTables">> {
+  return useQuery({ queryKey: ["tables"], queryFn: () => callApi("listTables", {}), refetchInterval: refreshMs });
+}
+
+/** Shows the children if the catalog runs, and otherwise how to start it. */
+function WithTables({ children }: { readonly children: (tables: readonly Table[]) => ReactNode }) {
+  const { data, error } = useTables();
+  const { data: shown } = useConsole();
+  if (error !== null) return <ErrorNotice error={error} />;
+  if (data === undefined) return <Waiting what="the tables" />;
+  if (data.tables !== null) return children(data.tables);
+  return (
+    <Empty title="No catalog of tables is running">
+      <p>A node with a location for tables starts its catalog with the first table:</p>
+      <code>samsa start --tables ./tables</code>
+      <code>samsa topics alter orders --table</code>
+      {shown?.tablesAddress === null && (
+        <>
+          <p>For the catalog of another node, pass its URL to the console:</p>
+          <code>samsa console --tables http://localhost:8181</code>
+        </>
+      )}
+    </Empty>
+  );
+}
+
+export function TablesPage() {
+  return (
+    <>
+      <Heading title="Tables" about="Topics that DuckDB, pandas, Spark and other engines read as Iceberg tables." />
+      <WithTables>{(tables) => <TableList tables={tables} />}</WithTables>
+    </>
+  );
+}
+
+function Health({ table: { problem, warnings = [], unfitRows } }: { readonly table: Table }) {
+  const unfit = unfitRows > 0 && `${formatCount(unfitRows)} row${unfitRows === 1 ? "" : "s"} did not fit the columns.`;
+  const reason = problem ?? warnings[0] ?? unfit;
+  if (reason === false) return <span className="mark good">Healthy</span>;
+  return (
+    <>
+      {problem === null ? <span className="mark warn">Warning</span> : <span className="mark bad">Problem</span>}{" "}
+      {reason}
+    </>
+  );
+}
+
+const columns: readonly Column<Table>[] = [
+  {
+    ...{ title: "Table", width: "minmax(0, 2fr)", sortName: "name" },
+    cell: ({ name, topic }) => <Link href={`/tables/${pathSegmentOf(topic)}`}>{name}</Link>,
+  },
+  { title: "State", width: "minmax(0, 3fr)", sortName: "state", cell: (table) => <Health table={table} /> },
+  { title: "Topic", width: "minmax(0, 2fr)", cell: ({ topic }) => <Link href={`/topics/${topic}`}>{topic}</Link> },
+  { title: "A row for each", width: "7rem", cell: ({ isLatest }) => (isLatest ? "key" : "record") },
+  { title: "Rows", width: "7rem", isAmount: true, sortName: "rows", cell: ({ rows }) => formatCount(rows) },
+  {
+    ...{ title: "Lag", width: "6rem", isAmount: true, sortName: "lag" },
+    cell: ({ lag }) => (lag === null ? "unknown" : formatCount(lag)),
+  },
+  { title: "Size", width: "6rem", isAmount: true, sortName: "bytes", cell: ({ bytes }) => formatBytes(bytes) },
+];
+
+function TableList({ tables }: { readonly tables: readonly Table[] }) {
+  const view = useListView(byState, ["rows", "lag", "bytes"]);
+  const { by, isDown } = view.sort;
+  const rows = useMemo(() => {
+    const matches = wordFilter(view.find);
+    const found = tables.filter(({ name, topic }) => matches(`${name} ${topic}`));
+    const valueIn = (table: Table) =>
+      by === "state" ? severityOf(table) : by === "rows" || by === "lag" || by === "bytes" ? table[by] : table.name;
+    return sortedBy(sortedBy(found, nameOf, false), valueIn, isDown);
+  }, [tables, view.find, by, isDown]);
+  if (tables.length === 0)
+    return (
+      <Empty title="There is no table yet">
+        <p>Make a topic a table on its page, or by a command:</p>
+        <code>samsa topics alter orders --table</code>
+      </Empty>
+    );
+  return (
+    <>
+      <Find what="tables" view={view} found={rows.length} all={tables.length} />
+      <LongTable
+        label="Tables"
+        rows={rows}
+        columns={columns}
+        keyOf={({ topic }) => topic}
+        sort={view.sort}
+        sortBy={view.sortBy}
+      />
+    </>
+  );
+}
+
+export function TablePage() {
+  const topic = nameInAddress();
+  const { data, refetch } = useTables();
+  const table = data?.tables?.find((each) => each.topic === topic);
+  const address = useConsole().data?.tablesAddress ?? "";
+  const mayChange = useMayChange();
+  const [open, setOpen] = useState<"rebuild" | "end">();
+  const [, go] = useLocation();
+  const close = (): void => setOpen(undefined);
+  return (
+    <>
+      <Heading
+        title={table?.name ?? topic}
+        about={table && `An Iceberg table with a row for each ${table.isLatest ? "key" : "record"} of its topic.`}
+      >
+        {mayChange && table !== undefined && (
+          <>
+            <button type="button" className="button" onClick={() => setOpen("rebuild")}>
+              Rebuild …
+            </button>
+            <button type="button" className="button danger" onClick={() => setOpen("end")}>
+              End …
+            </button>
+          </>
+        )}
+      </Heading>
+      <Neighbours kind="table" name={topic} />
+      <WithTables>
+        {() =>
+          table === undefined ? (
+            <Empty title="There is no such table" />
+          ) : (
+            <div className="stack table-page">
+              <TableState table={table} address={address} level={2} />
+            </div>
+          )
+        }
+      </WithTables>
+      {open === "rebuild" && table !== undefined && (
+        <ChangeDialog
+          title={`Rebuild the table ${table.name}?`}
+          command={["tables", "rebuild", table.name]}
+          action="Rebuild the table"
+          isDangerous
+          change={() => callApi("rebuildTable", { topic })}
+          done={() => {
+            close();
+            void refetch();
+          }}
+          close={close}
+        >
+          <p>
+            This empties the table, which has {formatCount(table.rows)} row{table.rows === 1 ? "" : "s"}, and fills it
+            again from the topic {topic}. Rows whose records the topic no longer has are lost.
+          </p>
+        </ChangeDialog>
+      )}
+      {open === "end" && table !== undefined && (
+        <ChangeDialog
+          title={`End the table ${table.name}?`}
+          command={["topics", "alter", topic, "--no-table"]}
+          action="End the table"
+          isDangerous
+          change={() => callApi("endTable", { topic })}
+          done={() => go("/tables", { replace: true })}
+          close={close}
+        >
+          <p>
+            New records of the topic {topic} are no longer written to the table. The topic and the table's files remain.
+          </p>
+        </ChangeDialog>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,23 @@
+/** Names, links and marks of the nodes in the data flow. */
+import type { FlowKind, FlowNode } from "../../../server/data-flow/flow-graph.ts";
+import { pathSegmentOf } from "./name-path.ts";
+
+export const flowKinds: Readonly<Record<FlowKind, { readonly title: string; readonly path: string }>> = {
+  connector: { title: "Connector", path: "/connectors" },
+  topic: { title: "Topic", path: "/topics" },
+  query: { title: "Query", path: "/queries" },
+  application: { title: "Application", path: "/groups" },
+  group: { title: "Group", path: "/groups" },
+  table: { title: "Table", path: "/tables" },
+};
+
+/** A table's page has the name of its topic, like its id. */
+export function flowNodePath({ id, kind }: FlowNode): string {
+  const name = id.slice(kind.length + 1);
+  return `${flowKinds[kind].path}/${kind === "topic" ? encodeURIComponent(name) : pathSegmentOf(name)}`;
+}
+
+export function ProblemMark({ node: { problem } }: { readonly node: FlowNode }) {
+  if (problem === null) return null;
+  return <span className={problem.severity === "failure" ? "mark bad" : "mark warn"}>{problem.label}</span>;
+}

@@ -1,0 +1,53 @@
+/** One line about the place of a thing in the data flow: where its data comes from, and where it goes. */
+import { useQuery } from "@tanstack/react-query";
+import { Link } from "wouter";
+import { formatCount } from "../../look/format.ts";
+import { type ApiInput, type ApiResult, callApi } from "../api.ts";
+import { flowKinds, flowNodePath, ProblemMark } from "./flow-nodes.tsx";
+
+const refreshMs = 5000;
+
+export function Neighbours({ kind, name }: ApiInput<"readNeighbours">) {
+  const { data } = useQuery({
+    queryKey: ["neighbours", kind, name],
+    queryFn: () => callApi("readNeighbours", { kind, name }),
+    refetchInterval: refreshMs,
+  });
+  // The line keeps its height, so that nothing below it moves when the response arrives.
+  if (data?.id == null) return <div className="neighbours" />;
+  const { id, upstream, downstream } = data;
+  return (
+    <nav className="neighbours" aria-label="Neighbours in the data flow">
+      <Side title="From" side={upstream} />
+      <Side title="To" side={downstream} />
+      {upstream.total + downstream.total === 0 ? (
+        <span className="quiet">No reader or writer is known.</span>
+      ) : (
+        <Link href={`/flow?focus=${encodeURIComponent(id)}`}>Show the flow</Link>
+      )}
+    </nav>
+  );
+}
+
+interface SideProps {
+  readonly title: string;
+  readonly side: ApiResult<"readNeighbours">["upstream"];
+}
+
+function Side({ title, side: { nodes, total } }: SideProps) {
+  if (total === 0) return null;
+  return (
+    <span>
+      <b>{title}</b>
+      {nodes.map((node) => (
+        <span key={node.id}>
+          <Link href={flowNodePath(node)}>
+            <span className="quiet">{flowKinds[node.kind].title.toLowerCase()}</span> {node.name}
+          </Link>{" "}
+          <ProblemMark node={node} />
+        </span>
+      ))}
+      {total > nodes.length && <span className="quiet">{formatCount(total - nodes.length)} more</span>}
+    </span>
+  );
+}

@@ -1,0 +1,74 @@
+/** The data flow of a cluster as a directed graph, and the selection of a part that fits into a picture. */
+
+export type FlowKind = "connector" | "topic" | "query" | "application" | "group" | "table";
+
+export interface FlowProblem {
+  readonly severity: "failure" | "warning";
+  /** One or two words, such as "Failed". */
+  readonly label: string;
+  readonly reason: string;
+}
+
+export interface FlowNode {
+  /** The kind and the name, such as `topic:orders`. A table has the name of its topic here. */
+  readonly id: string;
+  readonly kind: FlowKind;
+  readonly name: string;
+  readonly problem: FlowProblem | null;
+}
+
+/** Records move from one node to the other. One of them is a topic. */
+export interface FlowEdge {
+  readonly from: string;
+  readonly to: string;
+  /** Null until it is measured, and for a topic with several writers. */
+  readonly recordsPerSecond: number | null;
+  /** In records; null if it is unknown. */
+  readonly lag: number | null;
+}
+
+export interface FlowGraph {
+  readonly nodes: readonly FlowNode[];
+  readonly edges: readonly FlowEdge[];
+}
+
+export interface FlowPart extends FlowGraph {
+  /** The number of nodes that belong to the part, including those beyond the limit. */
+  readonly total: number;
+}
+
+export const flowNodeId = (kind: FlowKind, name: string): string => `${kind}:${name}`;
+
+const severityOf = ({ problem }: FlowNode): number => (problem === null ? 0 : problem.severity === "failure" ? 2 : 1);
+
+/** Failures first, then by name. */
+export function byUrgency(a: FlowNode, b: FlowNode): number {
+  return severityOf(b) - severityOf(a) || (a.name === b.name ? 0 : a.name < b.name ? -1 : 1);
+}
+
+/**
+ * Returns the seeds with everything that their data comes from or goes to. Other readers of the same topics are left
+ * out, because one group that reads all topics would connect everything. Earlier seeds and nearer nodes have priority.
+ */
+export function lineageOf({ nodes, edges }: FlowGraph, seeds: readonly string[], nodesMax: number): FlowPart {
+  const directions = [
+    { edgesOf: Map.groupBy(edges, ({ to }) => to), end: "from", visited: new Set<string>() },
+    { edgesOf: Map.groupBy(edges, ({ from }) => from), end: "to", visited: new Set<string>() },
+  ] as const;
+  const reached = new Set<string>();
+  for (const seed of seeds) {
+    const queue = directions.map((direction) => ({ id: seed, direction }));
+    for (const { id, direction } of queue) {
+      if (direction.visited.has(id)) continue;
+      direction.visited.add(id);
+      reached.add(id);
+      for (const edge of direction.edgesOf.get(id) ?? []) queue.push({ id: edge[direction.end], direction });
+    }
+  }
+  const shown = new Set([...reached].slice(0, nodesMax));
+  return {
+    nodes: nodes.filter(({ id }) => shown.has(id)),
+    edges: edges.filter(({ from, to }) => shown.has(from) && shown.has(to)),
+    total: reached.size,
+  };
+}

@@ -1,0 +1,107 @@
+/** Describes connectors, queries, groups and tables in the same way: a node with the topics that it reads and writes. */
+import type { ConnectorSummary, TableSummary } from "../context.ts";
+import type { PersistentQuerySummary } from "../sql-server.ts";
+import { type FlowKind, type FlowNode, type FlowProblem, flowNodeId } from "./flow-graph.ts";
+import type { ReadingGroup, TopicProgress } from "./read-groups.ts";
+
+export interface Processor extends FlowNode {
+  readonly inputs: ReadonlyMap<string, TopicProgress>;
+  readonly outputs: readonly string[];
+  /** The lag of a source connector behind its system, in records. */
+  readonly outputLag?: number | null | undefined;
+}
+
+export interface Workloads {
+  readonly connectors: readonly ConnectorSummary[];
+  readonly queries: readonly PersistentQuerySummary[];
+  readonly tables: readonly TableSummary[];
+  readonly groups: readonly ReadingGroup[];
+  /** The names of all topics. */
+  readonly topics: readonly string[];
+}
+
+const unknown: TopicProgress = { position: null, lag: null };
+/** Reasons may be stack traces. The node's own page has all of it. */
+const reasonLengthMax = 500;
+const streamsTopicSuffix = /-(?:changelog|repartition)$/;
+
+function nodeOf(kind: FlowKind, name: string, problem: FlowProblem | null): FlowNode {
+  return { id: flowNodeId(kind, name), kind, name, problem };
+}
+
+function problemOf(severity: FlowProblem["severity"], label: string, reason: string): FlowProblem {
+  const [line = ""] = reason.split("\n");
+  return { severity, label, reason: line.length > reasonLengthMax ? `${line.slice(0, reasonLengthMax)}…` : line };
+}
+
+/** The group of a connector or a query is not a node of its own. */
+export function processorsOf({ connectors, queries, tables, groups, topics }: Workloads): Processor[] {
+  const groupsById = new Map(groups.map((group) => [group.groupId, group]));
+  const inputsOf = (groupId: string | null, names: readonly string[], lag: number | null | undefined) => {
+    const read = groupId === null ? undefined : groupsById.get(groupId)?.topics;
+    // The server's own number has no transaction markers, but it is the sum of all topics.
+    const own = names.length === 1 && lag != null ? { lag } : {};
+    return new Map(names.map((topic) => [topic, { ...(read?.get(topic) ?? unknown), ...own }]));
+  };
+  const owned = new Set([...connectors, ...queries].map(({ groupId }) => groupId));
+  const streamsTopics = topics.filter((topic) => streamsTopicSuffix.test(topic));
+  return [
+    ...connectors.map((connector): Processor => {
+      const { name, type, topics: own, deadLetterTopic, groupId, progress } = connector;
+      const node = nodeOf("connector", name, connectorProblem(connector));
+      if (type !== "sink") return { ...node, inputs: new Map(), outputs: own, outputLag: progress?.behindRecords };
+      const outputs = deadLetterTopic === null ? [] : [deadLetterTopic];
+      return { ...node, inputs: inputsOf(groupId, own, progress?.behindRecords), outputs };
+    }),
+    ...queries.map((query) => ({
+      ...nodeOf("query", query.id, queryProblem(query)),
+      inputs: inputsOf(query.groupId, query.inputTopics, groupsById.get(query.groupId)?.topics.size ? null : query.lag),
+      outputs: query.outputTopics,
+    })),
+    ...tables.map((table) => ({
+      ...nodeOf("table", table.topic, tableProblem(table)),
+      name: table.name,
+      inputs: new Map([[table.topic, { position: null, lag: table.lag }]]),
+      outputs: [],
+    })),
+    ...groups
+      .filter(({ groupId }) => !owned.has(groupId))
+      .map((group) => {
+        const isApplication =
+          group.isStreamsGroup || streamsTopics.some((topic) => isStateTopicOf(group.groupId, topic));
+        const node = nodeOf(isApplication ? "application" : "group", group.groupId, groupProblem(group));
+        return { ...node, inputs: group.topics, outputs: [] };
+      }),
+  ];
+}
+
+/** Whether it is a changelog or repartition topic of the streams application. */
+export function isStateTopicOf(applicationId: string, topic: string): boolean {
+  return topic.startsWith(`${applicationId}-`) && streamsTopicSuffix.test(topic);
+}
+
+function connectorProblem({ state, reasons, isStalled }: ConnectorSummary): FlowProblem | null {
+  const [reason = ""] = reasons;
+  if (state === "FAILED") return problemOf("failure", "Failed", reason);
+  if (state === "RESTARTING") return problemOf("failure", "Retrying", reason);
+  if (state === "STOPPED") return problemOf("warning", "Stopped", "It copies nothing until it is resumed.");
+  if (state === "PAUSED") return problemOf("warning", "Paused", "It copies nothing until it is resumed.");
+  if (state === "UNASSIGNED") return problemOf("warning", "Starting", "No worker runs it yet.");
+  return isStalled ? problemOf("warning", "Behind", "Records have been waiting for its target system.") : null;
+}
+
+function queryProblem({ state, failure, rowErrors: [newest] }: PersistentQuerySummary): FlowProblem | null {
+  if (state === "ERROR") return problemOf("failure", "Failed", failure ?? "");
+  if (state === "PAUSED") return problemOf("warning", "Paused", "It processes nothing until it is resumed.");
+  return newest === undefined ? null : problemOf("warning", "Row errors", newest.message);
+}
+
+function tableProblem({ problem, warnings: [warning] = [] }: TableSummary): FlowProblem | null {
+  if (problem !== null) return problemOf("failure", "Problem", problem);
+  return warning === undefined ? null : problemOf("warning", "Warning", warning);
+}
+
+function groupProblem({ hasMembers, topics }: ReadingGroup): FlowProblem | null {
+  const isUnread = !hasMembers && [...topics.values()].some(({ lag }) => (lag ?? 0) > 0);
+  return isUnread ? problemOf("warning", "No members", "Records are waiting, and no consumer reads them.") : null;
+}

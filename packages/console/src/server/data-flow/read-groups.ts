@@ -1,0 +1,111 @@
+/** The topics that each group reads, with its lag, and those that streams applications write. */
+import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
+import { errorMessageOf } from "../failure.ts";
+import { describeAnyGroup } from "../groups/describe-any-group.ts";
+import { sharePositionsOf } from "../groups/group-positions.ts";
+
+/** Groups with members come first. */
+const groupsMax = 5000;
+/** Share groups, and groups without committed offsets, need requests of their own. */
+const singleGroupsMax = 100;
+
+export interface TopicProgress {
+  /** The sum of the committed offsets. */
+  readonly position: number | null;
+  readonly lag: number | null;
+}
+
+export interface ReadingGroup {
+  readonly groupId: string;
+  readonly isStreamsGroup: boolean;
+  readonly hasMembers: boolean;
+  readonly topics: ReadonlyMap<string, TopicProgress>;
+}
+
+interface Position extends TopicPartition {
+  readonly offset?: number | null | undefined;
+  readonly lag?: number | null | undefined;
+}
+
+/** `notify` gets the reasons why groups are missing. */
+export async function readGroups(admin: Admin, notify: (reason: string) => void): Promise<ReadingGroup[]> {
+  const listed = await admin.groups.list({ onMissing: (error) => notify(errorMessageOf(error)) });
+  const groups = listed
+    // The groups of Connect's workers and of registries read no topics.
+    .filter(({ protocolType }) => protocolType !== "connect" && protocolType !== "sr")
+    .map(({ groupId, type, state }) => ({
+      ...{ groupId, isShared: type.toLowerCase() === "share", isStreamsGroup: type.toLowerCase() === "streams" },
+      hasMembers: state !== "Empty" && state !== "Dead",
+    }))
+    .toSorted((a, b) => Number(b.hasMembers) - Number(a.hasMembers));
+  const chosen = groups.slice(0, groupsMax);
+  const ids = chosen.filter(({ isShared }) => !isShared).map(({ groupId }) => groupId);
+  const committed = ids.length === 0 ? [] : await admin.groups.offsetsOf(ids);
+  const positions = new Map<string, readonly Position[]>(
+    committed.map(({ groupId, offsets = [] }) => [groupId, offsets]),
+  );
+  const single = chosen.filter(
+    ({ groupId, isShared, hasMembers }) => isShared || (hasMembers && positions.get(groupId)?.length === 0),
+  );
+  await Promise.all(
+    single.slice(0, singleGroupsMax).map(async ({ groupId, isShared }) => {
+      positions.set(groupId, await unlessRefused(positionsOfMembers(admin, groupId, isShared)));
+    }),
+  );
+  const omitted = groups.length - chosen.length + Math.max(0, single.length - singleGroupsMax);
+  if (omitted > 0) notify(`The cluster has too many groups: ${omitted} are left out.`);
+  const failed = committed.find(({ error }) => error !== undefined)?.error;
+  if (failed !== undefined) notify(errorMessageOf(failed));
+  return chosen.map((group) => ({ ...group, topics: progressByTopic(positions.get(group.groupId) ?? []) }));
+}
+
+async function positionsOfMembers(admin: Admin, groupId: string, isShared: boolean): Promise<readonly Position[]> {
+  const assigned = (await describeAnyGroup(admin, groupId)).members.flatMap(({ partitions }) => partitions);
+  return isShared ? sharePositionsOf(admin, groupId, assigned) : assigned;
+}
+
+function progressByTopic(positions: readonly Position[]): ReadonlyMap<string, TopicProgress> {
+  const sum = (values: readonly (number | null | undefined)[]) =>
+    values.reduce<number | null>((total, value) => (value == null ? total : (total ?? 0) + value), null);
+  return new Map(
+    Array.from(
+      Map.groupBy(positions, ({ topic }) => topic),
+      ([topic, own]) => [
+        topic,
+        { position: sum(own.map(({ offset }) => offset)), lag: sum(own.map(({ lag }) => lag)) },
+      ],
+    ),
+  );
+}
+
+/** The transactional id of a streams application is its application id, the id of the process, and that of a thread. */
+const streamsTransactionalId = /^(.+)-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(?:-\d+)?$/;
+
+/**
+ * Returns the topics that the applications have written, by application id. Kafka does not record who writes a topic,
+ * except for the ids of producers, which only transactions connect to a name.
+ */
+export async function readApplicationOutputs(
+  admin: Admin,
+  applicationIds: ReadonlySet<string>,
+  partitions: readonly TopicPartition[],
+): Promise<ReadonlyMap<string, ReadonlySet<string>>> {
+  const outputs = new Map<string, Set<string>>();
+  if (applicationIds.size === 0) return outputs;
+  const applicationOf = new Map<number, string>();
+  for (const { transactionalId, producerId } of await unlessRefused(admin.transactions.list())) {
+    const id = streamsTransactionalId.exec(transactionalId)?.[1];
+    if (id !== undefined && applicationIds.has(id)) applicationOf.set(producerId, id);
+  }
+  if (applicationOf.size === 0) return outputs;
+  for (const { topic, producers = [] } of await unlessRefused(admin.transactions.producers(partitions)))
+    for (const { producerId } of producers) {
+      const id = applicationOf.get(producerId);
+      if (id !== undefined) outputs.set(id, (outputs.get(id) ?? new Set<string>()).add(topic));
+    }
+  return outputs;
+}
+
+function unlessRefused<Item>(request: Promise<readonly Item[]>): Promise<readonly Item[]> {
+  return request.catch((error: unknown) => (KafkaError.is(error) ? [] : Promise.reject(error)));
+}

@@ -1,0 +1,13 @@
+/** One version of a subject. */
+import { Type } from "typebox";
+import { operation } from "../operation.ts";
+import { requireRegistry } from "../schema-registry.ts";
+
+export const readSchema = operation({
+  access: "read",
+  input: Type.Object({
+    subject: Type.String({ minLength: 1 }),
+    version: Type.Union([Type.Integer({ minimum: 1 }), Type.Literal("latest")]),
+  }),
+  handle: async (context, { subject, version }) => requireRegistry(context).read(subject, version),
+});

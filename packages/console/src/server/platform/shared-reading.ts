@@ -1,0 +1,28 @@
+/** Lets all pages of a login share an expensive request. The longer it takes, the longer its result is reused. */
+import type { ConsoleContext } from "../context.ts";
+
+/** The cluster is busy with it for at most a fifth of the time. */
+const reuseFactor = 4;
+const reuseMs = { min: 1500, max: 30_000 };
+
+type Reading<Result> = (context: ConsoleContext) => Promise<Result>;
+
+export function sharedReading<Result>(read: Reading<Result>): Reading<Result> {
+  const latest = new WeakMap<ConsoleContext, { readonly result: Promise<Result>; untilMs: number }>();
+  return (context) => {
+    const { clock } = context;
+    const startMs = clock.monotonicMs();
+    const known = latest.get(context);
+    if (known !== undefined && startMs < known.untilMs) return known.result;
+    const reading = { result: read(context), untilMs: Number.POSITIVE_INFINITY };
+    latest.set(context, reading);
+    reading.result.then(
+      () => {
+        const endMs = clock.monotonicMs();
+        reading.untilMs = endMs + Math.min(reuseMs.max, Math.max(reuseMs.min, (endMs - startMs) * reuseFactor));
+      },
+      () => latest.delete(context),
+    );
+    return reading.result;
+  };
+}

@@ -1,0 +1,70 @@
+/** The SQL server of a console, Samsa's or ksqlDB's. */
+import { KafkaError } from "@samsa/client";
+
+/** A stream or a table. */
+export interface SqlSource {
+  readonly name: string;
+  readonly kind: "stream" | "table";
+  readonly topic: string;
+  readonly columns: readonly { readonly name: string; readonly type: string }[];
+}
+
+/** The names that the editor completes. */
+export interface SqlNames {
+  readonly sources: readonly SqlSource[];
+  readonly functions: readonly string[];
+  readonly keywords: readonly string[];
+}
+
+export interface PersistentQuerySummary {
+  readonly id: string;
+  readonly statement: string;
+  /** `RUNNING`, `PAUSED` or `ERROR`. */
+  readonly state: string;
+  readonly groupId: string;
+  readonly inputTopics: readonly string[];
+  readonly outputTopics: readonly string[];
+  /** The lag of the tasks on this server; null if it has none. */
+  readonly lag: number | null;
+  /** Why the query has failed; null while it runs. */
+  readonly failure: string | null;
+  /** The most recent rows that it could not process, the newest first. */
+  readonly rowErrors: readonly { readonly timestamp: number; readonly message: string }[];
+}
+
+export interface SqlRow {
+  /** Each value as JSON, so that numbers keep their digits. */
+  readonly values: readonly string[];
+  /** Whether the row was deleted from a table. */
+  readonly isDeletion: boolean;
+}
+
+export type SqlOutput =
+  /** The result of a statement other than a query. */
+  | { readonly kind: "text" | "warning"; readonly text: string }
+  /** `isPush`: the query has no end. */
+  | { readonly kind: "columns"; readonly names: readonly string[]; readonly isPush: boolean }
+  | { readonly kind: "rows"; readonly rows: readonly SqlRow[] };
+
+export interface SqlRunOptions {
+  /** Whether push queries and new persistent queries start with the oldest record. */
+  readonly fromBeginning: boolean;
+  /** Refuses statements that change something. */
+  readonly isReadOnly: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Its functions have the user's permissions, and reject with an error for the user. */
+export interface SqlServer {
+  /** The URL for the commands on the page, without a login. */
+  readonly address: string;
+  names(): Promise<SqlNames>;
+  queries(): Promise<readonly PersistentQuerySummary[]>;
+  /** Runs the statements in order, until one fails. */
+  run(statements: string, options: SqlRunOptions): AsyncIterable<SqlOutput>;
+}
+
+export function requireSqlServer({ sql }: { readonly sql?: SqlServer | undefined }): SqlServer {
+  if (sql === undefined) throw new KafkaError("BAD_VALUE", "This console has no SQL server.");
+  return sql;
+}

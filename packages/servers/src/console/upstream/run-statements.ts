@@ -1,0 +1,141 @@
+/**
+ * Runs the statements of the console's SQL editor. SET and DEFINE apply to the statements after them. Unlike at the
+ * prompt, no statement reads or writes a file, because that would be on the console's machine.
+ */
+import { StartError } from "@samsa/commands/calling";
+import {
+  columnsOf,
+  fieldOf,
+  refuseError,
+  rowIn,
+  type SqlService,
+  StatementReader,
+  textOfResult,
+} from "@samsa/commands/sql-service";
+import type { SqlOutput, SqlRunOptions } from "@samsa/console/server";
+import { parseStatements } from "@samsa/sql/statements";
+import { withVariables } from "@samsa/sql/variables";
+import { printJson } from "@samsa/values";
+
+type Statement = ReturnType<typeof parseStatements>[number];
+type SessionState = Parameters<SqlService["execute"]>[1];
+
+interface Step {
+  /** Begins with spaces in the place of the statements before it, so that errors have their positions in the editor. */
+  readonly text: string;
+  readonly statement: Statement;
+  readonly properties: ReadonlyMap<string, string>;
+  readonly variables: ReadonlyMap<string, string>;
+}
+
+const statementsMax = 100;
+const queryTypes: ReadonlySet<Statement["type"]> = new Set(["select", "print topic"]);
+const readingTypes = new Set([...queryTypes, "show", "describe", "describe other", "explain"]);
+
+/** ALTER SYSTEM has the type `set`, too. */
+function changesSession(statement: Statement): boolean {
+  if (statement.type === "set") return statement.scope === "session";
+  return statement.type === "unset" || statement.type === "define" || statement.type === "undefine";
+}
+
+/** Nothing runs if a statement has a syntax error, or is refused here. */
+export async function* runStatements(
+  service: SqlService,
+  statements: string,
+  options: SqlRunOptions,
+): AsyncGenerator<SqlOutput> {
+  const ending = new AbortController();
+  const signal = AbortSignal.any([options.signal, ending.signal]);
+  let commandSequenceNumber = -1;
+  try {
+    for (const { text, statement, properties, variables } of stepsOf(statements, options)) {
+      signal.throwIfAborted();
+      const state = { properties, variables, commandSequenceNumber };
+      if (statement.type === "set") await service.checkProperty(statement.name.value, signal);
+      if (changesSession(statement)) yield { kind: "text", text: `${text.trim()} applies to the statements after it.` };
+      else if (statement.type === "select") yield* select(service, text, state, signal, statement.emit !== undefined);
+      else if (statement.type === "print topic") yield* print(service, text, state, signal);
+      else
+        for (const entity of await service.execute(text, state, signal)) {
+          commandSequenceNumber = Math.max(
+            commandSequenceNumber,
+            Number(fieldOf(entity, "commandSequenceNumber") ?? -1),
+          );
+          yield { kind: "text", text: textOfResult(entity, Number.POSITIVE_INFINITY).trimEnd() };
+          for (const warning of [fieldOf(entity, "warnings") ?? []].flat())
+            yield { kind: "warning", text: String(fieldOf(warning, "message")) };
+        }
+    }
+  } finally {
+    // The caller may have stopped reading.
+    ending.abort();
+  }
+}
+
+function stepsOf(statements: string, { fromBeginning, isReadOnly }: SqlRunOptions): Step[] {
+  const reader = new StatementReader();
+  const inputs = [...reader.add(`${statements}\n`), ...reader.end()];
+  if (inputs.length > statementsMax)
+    throw new StartError(
+      `The console runs at most ${statementsMax} statements at once. Use samsa sql --file for more.`,
+    );
+  const properties = new Map([["auto.offset.reset", fromBeginning ? "earliest" : "latest"]]);
+  const variables = new Map<string, string>();
+  return inputs.map(({ margin, text: written }, index) => {
+    const lines = margin.split("\n");
+    const refusal = (reason: string) =>
+      new StartError(`Line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${reason}`);
+    // ksqlDB requires the semicolon. The line feed ends a comment.
+    const text = `${margin}${written}${written.endsWith(";") ? "" : "\n;"}`;
+    const [statement, ...others] = parseStatements(withVariables(text, variables));
+    if (statement === undefined || others.length > 0)
+      throw refusal("A variable cannot contain the end of a statement.");
+    const { type } = statement;
+    if (type === "run script" || type === "spool") throw refusal("RUN SCRIPT and SPOOL only work in samsa sql.");
+    if (isReadOnly && !readingTypes.has(type) && !changesSession(statement))
+      throw refusal("This console is read-only.");
+    if (queryTypes.has(type) && index < inputs.length - 1)
+      throw refusal("SELECT and PRINT must be the last statement. Select a statement to run it alone.");
+    if (type === "set" && statement.scope === "session") properties.set(statement.name.value, statement.value.value);
+    if (type === "unset") properties.delete(statement.name.value);
+    if (type === "define") variables.set(statement.name.name.toUpperCase(), statement.value.value);
+    if (type === "undefine") variables.delete(statement.name.name.toUpperCase());
+    return { text, statement, properties: new Map(properties), variables: new Map(variables) };
+  });
+}
+
+async function* select(
+  service: SqlService,
+  text: string,
+  state: SessionState,
+  signal: AbortSignal,
+  isPush: boolean,
+): AsyncGenerator<SqlOutput> {
+  for await (const messages of service.query(text, state, signal)) {
+    const rows = messages.flatMap((message) => rowIn(message) ?? []);
+    const schema = fieldOf(fieldOf(messages[0], "header"), "schema");
+    if (typeof schema === "string")
+      yield { kind: "columns", names: columnsOf(schema).map(({ title }) => title), isPush };
+    if (rows.length > 0)
+      yield {
+        kind: "rows",
+        rows: rows.map(({ values, isDeletion }) => ({ values: values.map(printJson), isDeletion })),
+      };
+    for (const message of messages) {
+      const warning = fieldOf(message, "warning");
+      if (typeof warning === "string") yield { kind: "warning", text: warning };
+      refuseError(message);
+    }
+  }
+}
+
+async function* print(
+  service: SqlService,
+  text: string,
+  state: SessionState,
+  signal: AbortSignal,
+): AsyncGenerator<SqlOutput> {
+  yield { kind: "columns", names: ["LINE"], isPush: true };
+  for await (const line of service.print(text, state, signal))
+    yield { kind: "rows", rows: [{ values: [JSON.stringify(line)], isDeletion: false }] };
+}

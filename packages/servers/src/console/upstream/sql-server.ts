@@ -1,0 +1,139 @@
+/**
+ * Lets the console use a SQL server, Samsa's or ksqlDB's.
+ *
+ * Invariant: a user who has signed in never gets more permissions than their own. If the server does not authenticate
+ * them, statements have the server's permissions, so the user needs ALTER on the cluster, as for connectors.
+ */
+import { type Kafka, KafkaError } from "@samsa/client";
+import type { NodeCredential } from "@samsa/client/connections";
+import { StartError } from "@samsa/commands/calling";
+import { type ServerAccess, serverUrl } from "@samsa/commands/connect-service";
+import { SqlService, sendServerRequest, sqlKeywords, typeText } from "@samsa/commands/sql-service";
+import type { PersistentQuerySummary, SharedContext, SqlServer } from "@samsa/console/server";
+import type { TlsOptions } from "@samsa/env";
+import { applicationIdOf } from "@samsa/sql/application-id";
+import type {
+  DescribedQuery,
+  FunctionNames,
+  QueryDescriptions,
+  SourceDescriptions,
+  Sources,
+} from "@samsa/sql/entities";
+import { permissionsOf } from "../../connect-server/permissions.ts";
+import { serverAccessFor } from "../../http-security/access-to.ts";
+import { forwardedHeaders } from "./forwarded-headers.ts";
+import { runStatements } from "./run-statements.ts";
+
+export interface ConsoleSqlOptions {
+  /** May contain a login, which then all users share. */
+  readonly url: string;
+  readonly tls?: TlsOptions | undefined;
+  /** Lets the server trust the IP addresses of users. */
+  readonly voucher?: NodeCredential | undefined;
+}
+
+const timeoutMs = 10_000;
+const noSession = { properties: new Map(), variables: new Map(), commandSequenceNumber: -1 };
+
+/** Throws `StartError` if the address is invalid. */
+export function sqlServers({ url: written, tls, voucher }: ConsoleSqlOptions): Pick<SharedContext, "sqlFor"> {
+  const url = serverUrl(written);
+  if (url === null) throw new StartError("The address of the SQL server is invalid. Write http://localhost:8088");
+  const accessOf = serverAccessFor(url, tls);
+  return {
+    sqlFor(kafka, user) {
+      const access = accessOf(user);
+      if (user === undefined) return sqlServerAt(new SqlService(url.origin, access), async () => {});
+      const hasOwnLogin = url.username === "" && access.login !== undefined;
+      const service = new SqlService(url.origin, access, hasOwnLogin ? forwardedHeaders(voucher, user) : {});
+      return sqlServerAt(service, async () => {
+        if (!hasOwnLogin || !(await requiresLogin(url, accessOf()))) await requireAlter(user.name, kafka);
+      });
+    },
+  };
+}
+
+/** Sends a request without a login. */
+async function requiresLogin(url: URL, anonymous: ServerAccess): Promise<boolean> {
+  const probe = new URL("/is_valid_property/auto.offset.reset", url);
+  const response = await sendServerRequest(probe, anonymous, { method: "GET", responseMsMax: timeoutMs }).catch(
+    (error: NodeJS.ErrnoException) => {
+      throw new StartError(
+        `No SQL server responds at ${url.origin}: ${error.message || error.code}. samsa start --sql starts one with a node, and samsa sql server for any cluster.`,
+      );
+    },
+  );
+  return response.status === 401;
+}
+
+async function requireAlter(userName: string, kafka: Kafka): Promise<void> {
+  await permissionsOf(
+    userName,
+    kafka,
+  )("ALTER").catch((error: unknown) => {
+    throw KafkaError.is(error) ? error : new KafkaError("CLUSTER_AUTHORIZATION_FAILED", String(error));
+  });
+}
+
+function sqlServerAt(service: SqlService, authorize: () => Promise<void>): SqlServer {
+  let serviceId: string | undefined;
+  const show = async <Entities>(statements: string): Promise<Entities> => {
+    await authorize();
+    return (await service.execute(statements, noSession, AbortSignal.timeout(timeoutMs))) as Entities;
+  };
+  return {
+    address: service.address,
+    async names() {
+      const [streams, tables, { functions }] = await show<[SourceDescriptions, SourceDescriptions, FunctionNames]>(
+        "DESCRIBE STREAMS; DESCRIBE TABLES; SHOW FUNCTIONS;",
+      );
+      const described = [streams, tables].flatMap(({ sourceDescriptions = [] }) => sourceDescriptions);
+      return {
+        sources: described.map(({ name, type, topic, fields }) => ({
+          ...{ name, topic, kind: type === "TABLE" ? "table" : "stream" },
+          columns: fields.map((field) => ({ name: field.name, type: typeText(field.schema) })),
+        })),
+        functions: functions.map(({ name }) => name),
+        keywords: sqlKeywords,
+      };
+    },
+    async queries() {
+      const [{ queryDescriptions }, { streams = [] }, { tables = [] }] = await show<
+        [QueryDescriptions, Sources, Sources]
+      >("SHOW QUERIES EXTENDED; SHOW STREAMS; SHOW TABLES;");
+      serviceId ??= (await service.greet()).serviceId;
+      const topics = new Map([...streams, ...tables].map(({ name, topic }) => [name, topic]));
+      return queryDescriptions
+        .filter(({ queryType }) => queryType === "PERSISTENT")
+        .map((query) => summaryOf(query, topics, `_samsa-sql-${serviceId}query_`));
+    },
+    async *run(statements, options) {
+      await authorize();
+      yield* runStatements(service, statements, options);
+    },
+  };
+}
+
+/** Only ksqlDB reports `consumerGroupId`, and its tasks have no `lag`. */
+function summaryOf(
+  query: DescribedQuery & { readonly consumerGroupId?: string },
+  topics: ReadonlyMap<string, string>,
+  groupPrefix: string,
+): PersistentQuerySummary {
+  const { id, statementText, state, sources, sinks, queryErrors = [], tasksMetadata = [] } = query;
+  const topicsOf = (names: readonly string[]) => [...new Set(names.flatMap((name) => topics.get(name) ?? []))];
+  const lags = tasksMetadata.map(({ lag }) => lag).filter(Number.isFinite);
+  const failure = queryErrors.findLast(({ type }) => type !== "USER") ?? queryErrors.at(-1);
+  return {
+    ...{ id, statement: statementText, state: state ?? "RUNNING" },
+    groupId: query.consumerGroupId ?? applicationIdOf(groupPrefix, id),
+    inputTopics: topicsOf(sources),
+    outputTopics: topicsOf(sinks),
+    lag: lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag),
+    failure: state === "ERROR" ? (failure?.errorMessage ?? null) : null,
+    rowErrors: queryErrors
+      .filter(({ type }) => type === "USER")
+      .map(({ timestamp, errorMessage }) => ({ timestamp, message: errorMessage }))
+      .toReversed(),
+  };
+}
