@@ -51,6 +51,7 @@ import { produceRecord } from "./produce-record.ts";
 import { readConnector } from "./read-connector.ts";
 import { readDataFlow } from "./read-data-flow.ts";
 import { readGroupLags } from "./read-group-lags.ts";
+import { readHealth } from "./read-health.ts";
 import { readNeighbours } from "./read-neighbours.ts";
 import { readRecord } from "./read-record.ts";
 import { readRecords } from "./read-records.ts";
@@ -120,6 +121,7 @@ export const operations = {
   readConnector,
   readDataFlow,
   readGroupLags,
+  readHealth,
   readNeighbours,
   readRecord,
   readRecords,

@@ -11,7 +11,9 @@ export function useConsole(): UseQueryResult<ApiResult<"describeConsole">> {
 }
 
 interface ClusterCommandProps {
-  readonly words: readonly string[];
+  /** A whole command line without the options for the connection, in the place of `words`. */
+  readonly line?: string;
+  readonly words?: readonly string[];
   /** The line for the command's standard input. */
   readonly input?: string;
 }
@@ -19,15 +21,17 @@ interface ClusterCommandProps {
 /**
  * `samsa connect` gets the address of the Connect worker, and all others that of the cluster. The address is only added if it is not the default. If the console has a login page, the command needs a login too.
  */
-export function ClusterCommand({ words, input }: ClusterCommandProps) {
+export function ClusterCommand({ line, words = [], input }: ClusterCommandProps) {
   const { data: shown } = useConsole();
   const { bootstrapServers: address = defaultAddress, userName = null, loginFile = null, connectAddress } = shown ?? {};
   if (words[0] === "connect") {
     const worker = connectAddress && !defaultConnectAddress.test(connectAddress) ? ["--url", connectAddress] : [];
     return <Command words={[...words, ...worker, ...(userName === null ? [] : ["--user", userName])]} />;
   }
+  // It works on files, and has no connection.
+  if (line?.startsWith("samsa security ")) return <Command line={line} words={[]} />;
   const place = address === defaultAddress ? [] : ["--bootstrap-server", address];
   const file = loginFile ?? (userName === null ? null : "client.properties");
   const login = file === null ? [] : ["--command-config", file];
-  return <Command words={[...words, ...place, ...login]} {...(input !== undefined && { input })} />;
+  return <Command line={line} words={[...words, ...place, ...login]} {...(input !== undefined && { input })} />;
 }

@@ -5,14 +5,16 @@ import { shellQuote } from "./shell-quote.ts";
 const shownMs = 2000;
 
 interface CommandProps {
+  /** The beginning of the command, quoted for a shell; `samsa` by default. */
+  readonly line?: string | undefined;
   readonly words: readonly string[];
   /** The line for the command's standard input. */
   readonly input?: string;
 }
 
-export function Command({ words, input }: CommandProps) {
+export function Command({ line = "samsa", words, input }: CommandProps) {
   const [isCopied, setCopied] = useState(false);
-  const command = ["samsa", ...words.map(shellQuote)].join(" ");
+  const command = [line, ...words.map(shellQuote)].join(" ");
   const text = input === undefined ? command : `printf '%s\\n' ${shellQuote(input)} | ${command}`;
   const copy = async (): Promise<void> => {
     await navigator.clipboard.writeText(text);

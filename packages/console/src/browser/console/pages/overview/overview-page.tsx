@@ -12,11 +12,13 @@ import type { Connector } from "../connectors/connector-words.ts";
 import { useConnectors } from "../connectors/use-connectors.ts";
 import { FailedConnectors, isFailing } from "./failed-connectors.tsx";
 import { LateGroups } from "./late-groups.tsx";
+import { BalancerMoves, Findings, type PlatformHealth, Servers } from "./platform.tsx";
 import "./overview.css";
 
 type Cluster = ApiResult<"describeCluster">;
 
 const groupsRefreshMs = 5000;
+const healthRefreshMs = 10_000;
 const throughputRefreshMs = 30_000;
 /** The chart library is only loaded if there is data to draw. */
 const Throughput = lazy(() => import("./throughput.tsx"));
@@ -29,6 +31,11 @@ export function OverviewPage() {
     refetchInterval: groupsRefreshMs,
   });
   const { data: connectors } = useConnectors();
+  const { data: platform } = useQuery({
+    queryKey: ["health"],
+    queryFn: () => callApi("readHealth", {}),
+    refetchInterval: healthRefreshMs,
+  });
   return (
     <>
       <Heading title="Overview" about={data && <Amounts cluster={data} />} />
@@ -36,10 +43,12 @@ export function OverviewPage() {
       {data === undefined && error === null && <Waiting what="the cluster" />}
       {data !== undefined && (
         <>
-          <Health health={data.health} groups={groups} connectors={connectors} />
+          <Health health={data.health} groups={groups} connectors={connectors} findings={platform?.findings} />
+          {platform !== undefined && <BalancerMoves moves={platform.moves} />}
           <Written />
           <h2 className="section">Brokers</h2>
           <BrokersTable brokers={data.brokers} />
+          {platform !== undefined && <Servers servers={platform.servers} />}
           <h2 className="section">Recent changes</h2>
           <Changes cluster={data} />
         </>
@@ -54,12 +63,18 @@ interface HealthProps {
   readonly groups: ApiResult<"findLateGroups"> | undefined;
   /** Undefined if they are not known. */
   readonly connectors: readonly Connector[] | undefined;
+  /** Undefined until the checks have run. */
+  readonly findings: PlatformHealth["findings"] | undefined;
 }
 
-/** All is well only if the groups and the connectors are, too. */
-function Health({ health: { state, sentence }, groups, connectors }: HealthProps) {
+/** All is well only if the groups and the connectors are, too, and no finding needs action. */
+function Health({ health: { state, sentence }, groups, connectors, findings }: HealthProps) {
   const areGroupsWell = groups?.late.length === 0 && groups.known === groups.total;
-  const isWell = state === "good" && areGroupsWell && connectors?.some(isFailing) === false;
+  const isWell =
+    state === "good" &&
+    areGroupsWell &&
+    connectors?.some(isFailing) === false &&
+    findings?.every(({ severity }) => severity === "notice");
   return (
     <>
       <p className={`health ${state}`} role="status">
@@ -68,6 +83,7 @@ function Health({ health: { state, sentence }, groups, connectors }: HealthProps
       </p>
       {connectors !== undefined && <FailedConnectors connectors={connectors} />}
       {groups !== undefined && <LateGroups groups={groups} />}
+      {findings !== undefined && <Findings findings={findings} />}
     </>
   );
 }

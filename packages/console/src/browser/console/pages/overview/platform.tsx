@@ -1,0 +1,112 @@
+/** The findings of `samsa health`, the moves of the balancer, and the servers beside the brokers. */
+import { Link } from "wouter";
+import type { ApiResult } from "../../api.ts";
+import { ClusterCommand } from "../../parts/cluster-command.tsx";
+import { ScrolledTable } from "../cluster/section.tsx";
+
+export type PlatformHealth = ApiResult<"readHealth">;
+
+const severities = {
+  critical: ["Critical", "mark bad"],
+  warning: ["Warning", "mark warn"],
+  notice: ["Notice", "mark"],
+} as const;
+
+export function Findings({ findings }: Pick<PlatformHealth, "findings">) {
+  if (findings.length === 0) return null;
+  return (
+    <ul className="entries panel findings" aria-label="Findings">
+      {findings.map(({ code, severity, cause, advice, command }) => (
+        <li key={`${code} ${cause}`}>
+          <details open={severity === "critical"}>
+            <summary>
+              <span className={severities[severity][1]}>{severities[severity][0]}</span> {cause}
+            </summary>
+            <p>{advice}</p>
+            {command !== null && <ClusterCommand line={command} />}
+          </details>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+const moveReasons: Readonly<Record<PlatformHealth["moves"][number]["reason"], string>> = {
+  "lost-broker": "its broker is lost",
+  spread: "its replicas share a machine or a rack",
+  "disk-space": "a disk is filling up",
+  "replica-balance": "the brokers have uneven numbers of replicas",
+  "leader-balance": "the brokers have uneven numbers of leaders",
+};
+
+export function BalancerMoves({ moves }: Pick<PlatformHealth, "moves">) {
+  if (moves.length === 0) return null;
+  return (
+    <>
+      <h2 className="section">Moves of the balancer</h2>
+      <ul className="entries panel moves" aria-label="Moves of the balancer">
+        {moves.map(({ topic, partition, before, after, reason }) => (
+          <li key={`${topic} ${partition}`}>
+            Partition {partition} of <Link href={`/topics/${topic}`}>{topic}</Link> moves from the brokers{" "}
+            {before.join(", ")} to {after.join(", ")}, because {moveReasons[reason] ?? reason}.
+          </li>
+        ))}
+        <li>
+          <Link href="/cluster#reassignments">Progress of the reassignments</Link>
+        </li>
+      </ul>
+    </>
+  );
+}
+
+const serverPages: Readonly<Record<string, readonly [title: string, path?: string]>> = {
+  registry: ["Schema registry", "/schemas"],
+  connect: ["Connect worker", "/connectors"],
+  sql: ["SQL server", "/sql"],
+  tables: ["Catalog of tables", "/tables"],
+  web: ["Gateway for web pages"],
+  console: ["Console"],
+};
+
+const serverStates = {
+  ready: ["Running", "mark good"],
+  idle: ["Starts on demand", "mark"],
+  starting: ["Starting", "mark warn"],
+  restarting: ["Restarting", "mark warn"],
+  failed: ["Failed", "mark bad"],
+} as const;
+
+export function Servers({ servers }: Pick<PlatformHealth, "servers">) {
+  if (servers.length === 0) return null;
+  return (
+    <>
+      <h2 className="section">Servers</h2>
+      <ScrolledTable label="Servers">
+        <thead>
+          <tr>
+            <th>Server</th>
+            <th>State</th>
+            <th>Node</th>
+            <th>Address</th>
+          </tr>
+        </thead>
+        <tbody>
+          {servers.map(({ name, node, state, url }) => {
+            const [title, path] = serverPages[name] ?? [name];
+            const [label, className] = serverStates[state] ?? [state, "mark"];
+            return (
+              <tr key={`${node} ${name}`}>
+                <th scope="row">{path === undefined ? title : <Link href={path}>{title}</Link>}</th>
+                <td>
+                  <span className={className}>{label}</span>
+                </td>
+                <td>{node}</td>
+                <td>{url}</td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </ScrolledTable>
+    </>
+  );
+}

@@ -1,0 +1,56 @@
+/** The findings of `samsa health`, the servers beside the brokers, and the moves of the balancer. */
+import { type Admin, KafkaError } from "@samsa/client";
+import { type ClusterState, checkHealth, readClusterState, type ServerWorkloads } from "@samsa/health";
+import { balancerBatchKey, isMoveInProgress, parseBalancerBatch } from "@samsa/metadata/balancing";
+import { Type } from "typebox";
+import type { ConsoleContext } from "../context.ts";
+import { errorMessageOf, statusOf } from "../failure.ts";
+import { operation } from "../operation.ts";
+import { sharedReading } from "../platform/shared-reading.ts";
+import { visibleTables } from "../platform/visible-tables.ts";
+
+export const readHealth = operation({
+  access: "read",
+  input: Type.Object({}),
+  handle: sharedReading(async (context) => {
+    const [state, workloads] = await Promise.all([readClusterState(context.kafka), readWorkloads(context)]);
+    return {
+      findings: checkHealth(state, workloads),
+      servers: state.brokers.flatMap(({ id: node, servers = [] }) => servers.map((server) => ({ ...server, node }))),
+      moves: await balancerMoves(context.admin, state),
+    };
+  }),
+});
+
+/** Without failed connectors, which the overview lists itself, together with those that retry. */
+async function readWorkloads(context: ConsoleContext): Promise<ServerWorkloads> {
+  const failedRequests: { subject: string; reason: string }[] = [];
+  const noteFailure = (subject: string) => (error: unknown) => {
+    if (statusOf(error) !== 403) failedRequests.push({ subject, reason: errorMessageOf(error) });
+    return null;
+  };
+  const [queries, tables] = await Promise.all([
+    context.sql?.queries().catch(noteFailure("the SQL queries")),
+    visibleTables(context).catch(noteFailure("the tables")),
+  ]);
+  const failed = (queries ?? []).filter(({ state }) => state === "ERROR");
+  const failedQueries = failed.map(({ id, failure }) => ({ id, reason: failure ?? "" }));
+  return { failedQueries, tables: tables ?? [], failedRequests };
+}
+
+/** Only those of topics that the user may see. */
+async function balancerMoves(admin: Admin, { reassignments = [], partitions }: ClusterState) {
+  if (reassignments.length === 0) return [];
+  const [cluster] = await admin.configs
+    .describe([{ type: "broker", name: "" }])
+    .catch((error: unknown) => (KafkaError.is(error) ? [] : Promise.reject(error)));
+  const { moves } = parseBalancerBatch(cluster?.configs?.find(({ name }) => name === balancerBatchKey)?.value);
+  return moves.filter((move) => {
+    const isSame = ({ topic, partition }: (typeof reassignments)[number] | (typeof partitions)[number]) =>
+      topic === move.topic && partition === move.partition;
+    const running = reassignments.find(isSame);
+    return (
+      running !== undefined && partitions.some(isSame) && isMoveInProgress(move, running.replicas, running.removing)
+    );
+  });
+}
