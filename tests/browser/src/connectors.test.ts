@@ -45,6 +45,8 @@ test("a failed connector shows its error, runs after a restart, and can be delet
   const page = await openPage("/");
   await page.getByText(/^The connector orders has failed: .*utf-8/).waitFor();
   await page.getByRole("link", { name: "orders", exact: true }).click();
+  await page.getByText("A source connector of the class file-source.").waitFor();
+  await page.getByRole("link", { name: "Connectors" }).click();
   const row = page.getByRole("row", { name: /^orders/ });
   await row.getByText("Failed").waitFor();
   await row.getByText(/<b>orders\.csv.*utf-8/).waitFor();

@@ -90,17 +90,26 @@ export async function openConsole({
     kafka,
     address,
     browser,
-    async openPage(path, contextOptions = {}) {
-      const page = await browser.newPage(contextOptions);
-      page.on("pageerror", (error) => complaints.push(`${path}: ${error}`));
-      page.on("console", (message) => {
-        // The page reports missing permissions itself.
-        const isRefusal = login !== undefined && message.text().includes("status of 403");
-        if (message.type() === "error" && !isRefusal)
-          complaints.push(`${path}: ${message.text()} (${message.location().url})`);
-      });
-      await page.goto(address + path);
-      return page;
-    },
+    // The page reports missing permissions itself.
+    openPage: (path, contextOptions) =>
+      openCheckedPage(browser, address + path, complaints, { ...contextOptions, expectsRefusals: login !== undefined }),
   };
+}
+
+/** Adds the page's uncaught and logged errors to `complaints`. */
+export async function openCheckedPage(
+  browser: Browser,
+  url: string,
+  complaints: string[],
+  { expectsRefusals = false, ...options }: BrowserContextOptions & { readonly expectsRefusals?: boolean } = {},
+): Promise<Page> {
+  const page = await browser.newPage(options);
+  page.on("pageerror", (error) => complaints.push(`${url}: ${error}`));
+  page.on("console", (message) => {
+    const isRefusal = expectsRefusals && message.text().includes("status of 403");
+    if (message.type() === "error" && !isRefusal)
+      complaints.push(`${url}: ${message.text()} (${message.location().url})`);
+  });
+  await page.goto(url);
+  return page;
 }

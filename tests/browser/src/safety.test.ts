@@ -13,6 +13,30 @@ test("the console shows the cluster's data", async () => {
   await page.close();
 });
 
+test("the layout and the editor load only with their pages, which say how to start their servers", async () => {
+  const page = await openPage("/topics");
+  await page.getByRole("heading", { name: "Topics" }).waitFor();
+  const loaded = () =>
+    page.evaluate(() =>
+      performance
+        .getEntriesByType("resource")
+        .map(({ name }) => name)
+        .join(),
+    );
+  assert.doesNotMatch(await loaded(), /flow-page|editor/);
+  for (const [name, text] of [
+    ["Data flow", "No data flows yet"],
+    ["SQL", "samsa start --sql"],
+    ["Schemas", "samsa start --registry"],
+    ["Tables", "samsa start --tables"],
+  ] as const) {
+    await page.getByRole("link", { name, exact: true }).click();
+    await page.getByText(text).waitFor();
+  }
+  assert.match(await loaded(), /flow-page.*editor/);
+  await page.close();
+});
+
 test("HTML injected into the page executes no script", async () => {
   const page = await browser.newPage();
   await page.goto(address);

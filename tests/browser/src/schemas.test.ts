@@ -1,5 +1,6 @@
 /** Messages whose schemas are in a registry: shown, found and named by them. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { startDaemon } from "@samsa/interop-tests/processes";
 import { freePorts, samsaCommand } from "@samsa/interop-tests/targets";
@@ -41,6 +42,34 @@ test("a message with a schema is shown decoded, with exact numbers, and is found
   await checkAccess(page);
   await choice.selectOption("Hex");
   await page.locator(".bytes pre").getByText("00 00 00 00 01").waitFor();
+  await page.close();
+});
+
+test("saved messages with a schema are decoded, with exact numbers", async () => {
+  const page = await openPage("/topics/orders");
+  await page.getByRole("button", { name: "Save as a file" }).click();
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    page.getByRole("link", { name: "JSON Lines" }).click(),
+  ]);
+  const { value, valueEncoding } = JSON.parse(readFileSync(await download.path(), "utf8").split("\n")[1] ?? "");
+  assert.deepEqual([value, valueEncoding], ['{"id":9007199254740993,"state":"PAID"}', "schema"]);
+  await page.close();
+});
+
+test("a subject's compatibility level is changed, and a new subject is registered", async () => {
+  const page = await openPage("/schemas/orders-value");
+  await page.getByRole("button", { name: "Compatibility …" }).click();
+  await page.getByLabel("Level", { exact: false }).last().selectOption("FULL");
+  await page.getByRole("button", { name: "Set the level" }).click();
+  await page.getByRole("link", { name: "Schemas" }).click();
+  await page.getByRole("row", { name: /^orders-value.*Avro.*1.*FULL.*orders$/ }).waitFor();
+  await page.getByRole("link", { name: "Register a schema" }).click();
+  await page.getByRole("textbox", { name: "Subject" }).fill("<b>/100%");
+  await page.getByRole("button", { name: "Register …" }).click();
+  await page.getByRole("button", { name: "Register", exact: true }).click();
+  await page.getByRole("heading", { name: "<b>/100%", exact: true }).waitFor();
+  await page.getByText('"name": "Order"').waitFor();
   await page.close();
 });
 

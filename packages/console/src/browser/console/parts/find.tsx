@@ -38,7 +38,8 @@ export function Find({ what, view, found, all }: FindProps) {
         }}
       />
       <span className="quiet" role="status">
-        {view.find === "" ? formatCount(all) : `${formatCount(found)} of ${formatCount(all)}`} {what}
+        {view.find === "" ? formatCount(all) : `${formatCount(found)} of ${formatCount(all)}`}{" "}
+        {all === 1 ? what.replace(/s$/, "") : what}
       </span>
     </search>
   );

@@ -45,7 +45,7 @@ export function FlowPage() {
           type="search"
           className="field"
           aria-label="Find in the data flow"
-          placeholder="Find a topic, connector, query, group or table"
+          placeholder="Find a topic, connector, query …"
           aria-keyshortcuts="/"
           maxLength={200}
           value={find}

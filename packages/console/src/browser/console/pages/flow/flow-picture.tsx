@@ -1,11 +1,13 @@
 /** The data flow as a picture: a link for each node, above arrows with their rates and lags. */
-import { useMemo, useSyncExternalStore } from "react";
+import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
 import { Link } from "wouter";
 import type { FlowEdge, FlowGraph, FlowNode } from "../../../../server/data-flow/flow-graph.ts";
 import { formatCount } from "../../../look/format.ts";
 import { flowKinds, flowNodePath, ProblemMark } from "../../parts/flow-nodes.tsx";
 import { edgeKey, layoutFlow, nodeSize } from "./flow-layout.ts";
 
+/** A picture that is wider than this allows scrolls, because smaller texts are not legible. */
+const zoomMin = 0.8;
 const narrow = matchMedia("(max-width: 52rem)");
 
 function onResize(listener: () => void): () => void {
@@ -34,9 +36,21 @@ export function FlowPicture({ nodes, edges, matches }: FlowPictureProps) {
     .map((node) => ({ node, x: 0, y: 0, ...layout.nodes.get(node.id) }))
     .toSorted((a, b) => a[along] - b[along] || a[across] - b[across]);
   const { width, height } = layout;
+  const frame = useRef<HTMLElement>(null);
+  const [frameWidth, setFrameWidth] = useState(width);
+  useEffect(() => {
+    const observer = new ResizeObserver(([entry]) => setFrameWidth(Math.floor(entry?.contentRect.width ?? 0)));
+    if (frame.current !== null) observer.observe(frame.current);
+    return () => observer.disconnect();
+  }, []);
+  const zoom = Math.min(1, Math.max(zoomMin, frameWidth / width));
+  const matchX = layout.nodes.get(matches[0] ?? "")?.x;
+  useEffect(() => {
+    if (matchX !== undefined) frame.current?.scrollTo({ left: matchX * zoom - frameWidth / 2 });
+  }, [matchX, zoom, frameWidth]);
   return (
-    <section className="flow panel" aria-label="The data flow">
-      <div style={{ width, height }}>
+    <section ref={frame} className="flow panel" aria-label="The data flow">
+      <div style={{ width, height, zoom }}>
         <svg width={width} height={height} aria-hidden="true">
           {["flow-arrow", "flow-arrow-failed"].map((id) => (
             <marker key={id} id={id} markerWidth="6" markerHeight="6" refX="5.5" refY="3" orient="auto">

@@ -11,7 +11,7 @@ import { Labelled } from "../../parts/labelled.tsx";
 import { nameInAddress } from "../../parts/name-path.ts";
 import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { SchemaDiff, schemaTypes, subjectPath, useSchema, WithRegistry } from "./registry-parts.tsx";
-import { formatSchema, locateSchemaError, type SchemaError } from "./schema-text.ts";
+import { formatSchema, locateSchemaError, positionOfPointer, type SchemaError } from "./schema-text.ts";
 
 const typingPauseMs = 300;
 const fileNames = { AVRO: "schema.avsc", JSON: "schema.json", PROTOBUF: "schema.proto" } as const;
@@ -73,6 +73,9 @@ function SchemaForm({ first }: { readonly first: NewSchema }) {
   const check = isChanged && checked === draft ? data : undefined;
   const invalid =
     check?.outcome === "invalid" ? locateSchemaError(check.messages.join(" "), schema, schemaType) : undefined;
+  // Other pointers lead into the earlier version.
+  const ofNewSchema = check?.messages.find((message) => message.includes("reader: new schema"));
+  const position = invalid?.position ?? positionOfPointer(ofNewSchema ?? "", schema);
   const [isConfirming, setConfirming] = useState(false);
   const isReady = useMayChange() && check?.outcome === "compatible";
   return (
@@ -105,7 +108,7 @@ function SchemaForm({ first }: { readonly first: NewSchema }) {
         label="Schema"
         value={schema}
         change={(text) => setDraft({ ...draft, schema: text })}
-        error={invalid?.position}
+        error={position}
         submit={() => setConfirming(isReady)}
       />
       <div className="schema-check">

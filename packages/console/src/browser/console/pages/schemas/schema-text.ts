@@ -48,17 +48,50 @@ export interface SchemaError {
   readonly position: TextPosition | undefined;
 }
 
-/** Registries report no positions in JSON, so the page finds the syntax error, or the name that the message quotes. */
+/**
+ * Registries report no line and column in JSON. So the page finds the syntax error, the JSON pointer of the message, or
+ * the name that it quotes.
+ */
 export function locateSchemaError(message: string, schema: string, schemaType: string): SchemaError {
-  const syntax = schemaType === "PROTOBUF" ? undefined : findJsonError(withoutComments(schema));
+  if (schemaType === "PROTOBUF") {
+    const reported = positionInMessage(message, schema);
+    return { message, position: positionOfName(message, schema, "", reported?.line) ?? reported };
+  }
+  const json = withoutComments(schema);
+  const syntax = findJsonError(json);
   if (syntax !== undefined) return { message: `The schema is not JSON: ${syntax.message}.`, position: syntax };
-  const reported = schemaType === "PROTOBUF" ? positionInMessage(message, schema) : undefined;
-  const names = Array.from(message.matchAll(/["']([\w.$-]+)["']|: ([\w.$-]+)\.?$/g), (found) => found[1] ?? found[2]);
-  const offsets = names.map((name) => schema.lastIndexOf(schemaType === "PROTOBUF" ? `${name}` : `"${name}"`));
-  const offset = offsets.findLast(
-    (each) => each >= 0 && (reported === undefined || positionAt(schema, each).line === reported.line),
+  return { message, position: positionOfPointer(message, json) ?? positionOfName(message, json, '"') };
+}
+
+/** Finds the last name that the message quotes or ends with, only within `line` if there is one. */
+function positionOfName(message: string, schema: string, quote: string, line?: number): TextPosition | undefined {
+  const names = Array.from(
+    message.matchAll(/"([^"]+)"|'([^']+)'|: ([\w.$-]+)$/g),
+    (found) => found[1] ?? found[2] ?? found[3],
   );
-  return { message, position: offset === undefined ? reported : positionAt(schema, offset) };
+  const lines = schema.split("\n");
+  for (const name of names.toReversed()) {
+    const index = lines.findIndex((text, at) => (line ?? at + 1) === at + 1 && text.includes(quote + name + quote));
+    if (index >= 0) return { line: index + 1, column: (lines[index]?.indexOf(quote + name + quote) ?? 0) + 1 };
+  }
+  return undefined;
+}
+
+/** Finds the value at a pointer such as `/fields/0/type`. */
+export function positionOfPointer(message: string, json: string): TextPosition | undefined {
+  const pointer = /(?:^|: )(\/.*?): /.exec(message)?.[1];
+  if (pointer === undefined) return undefined;
+  /** For each open bracket, the index or the name of the current value; null while a name is expected. */
+  const path: (number | string | null)[] = [];
+  for (const { 0: token, index } of json.matchAll(/"(?:[^"\\]|\\.)*"|[-+\w.]+|[{}[\],]/g)) {
+    const last = path.at(-1);
+    if (token === "}" || token === "]") path.pop();
+    else if (token === ",") path[path.length - 1] = typeof last === "number" ? last + 1 : null;
+    else if (last === null) path[path.length - 1] = token.slice(1, -1).replaceAll("~", "~0").replaceAll("/", "~1");
+    else if (`/${path.join("/")}` === pointer) return positionAt(json, index);
+    else if (token === "{" || token === "[") path.push(token === "{" ? null : 0);
+  }
+  return undefined;
 }
 
 /** Avro allows comments. */

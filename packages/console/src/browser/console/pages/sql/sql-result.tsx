@@ -98,7 +98,10 @@ function Rows({ result: { columns, rows, rowCount, isPush } }: { readonly result
             const number = rowCount - rows.length + at + 1;
             return (
               <tr key={number} aria-rowindex={index + 2} style={{ height: rowHeight }}>
-                <td className="amount quiet">{formatCount(number)}</td>
+                <td className="amount quiet">
+                  {isDeletion && !values.includes("null") && "deleted "}
+                  {formatCount(number)}
+                </td>
                 {columns?.map((name, column) => (
                   <Cell key={name} json={values[column] ?? "null"} isDeletion={isDeletion} />
                 ))}

@@ -71,7 +71,7 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           <div className="topic-places">
             <LogStrip topic={topic} log={log} address={address} />
             <TopicTable topic={topic} />
-            <Link className="button" href={`/sql?topic=${encodeURIComponent(topic)}`}>
+            <Link className="button topic-table" href={`/sql?topic=${encodeURIComponent(topic)}`}>
               Query this topic
             </Link>
           </div>

@@ -1,0 +1,33 @@
+/** The selection of a part of the data flow, and the rates of its edges. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { EdgeRates } from "./edge-rates.ts";
+import { type FlowGraph, lineageOf } from "./flow-graph.ts";
+
+/** Each pair of letters is an edge. */
+function graphOf(pairs: string): FlowGraph {
+  return {
+    nodes: Array.from(new Set(pairs.replaceAll(" ", "")), (id) => ({ id, kind: "topic", name: id, problem: null })),
+    edges: pairs.split(" ").map(([from = "", to = ""]) => ({ from, to, lag: null, recordsPerSecond: null })),
+  };
+}
+
+test("the lineage of a node has everything upstream and downstream, also in cycles, but no siblings", () => {
+  const graph = graphOf("ab bc cd de ed bx yd");
+  const idsOf = (seeds: readonly string[], nodesMax: number) => {
+    const { nodes, edges, total } = lineageOf(graph, seeds, nodesMax);
+    return [nodes.map(({ id }) => id).join(""), edges.length, total];
+  };
+  assert.deepEqual(idsOf(["c"], 10), ["abcde", 5, 5]);
+  assert.deepEqual(idsOf(["c"], 3), ["bcd", 2, 5]);
+  assert.deepEqual(idsOf(["c", "b"], 10), ["abcdex", 6, 6]);
+});
+
+test("an edge's rate covers the last minute, and is unknown for a new or reset counter", () => {
+  const rates = new EdgeRates();
+  const rateAt = (seconds: number, count: number) => rates.add(seconds * 1000, new Map([["edge", count]])).get("edge");
+  assert.deepEqual(
+    [rateAt(0, 100), rateAt(10, 200), rateAt(20, 200), rateAt(70, 200), rateAt(75, 0), rateAt(80, 10), rateAt(500, 20)],
+    [undefined, 10, 5, 0, undefined, 2, undefined],
+  );
+});

@@ -1,0 +1,60 @@
+/** The data flow of any Kafka cluster: groups, a streams application, and 2,000 topics. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { text } from "@samsa/client";
+import { Builder, run } from "@samsa/streams";
+import { openConsole } from "./console-under-test.ts";
+
+const { kafka, openPage } = await openConsole();
+const admin = kafka.admin();
+
+test("a streams application is between its topics, without its changelog, and a group shows its lag", async () => {
+  await admin.topics.create(["words", "counts"].map((name) => ({ name, partitions: 1 })));
+  for (const key of ["a", "b", "c"]) await kafka.producer().send("words", { key, value: "x" });
+  await admin.groups.alterOffsets("<b>/ 100%", [{ topic: "words", partition: 0, offset: 1 }]);
+  const builder = new Builder({ key: text, value: text });
+  builder
+    .stream("words")
+    .groupByKey()
+    .count({ store: "count" })
+    .toStream()
+    .mapValues(String)
+    .to("counts", { key: text, value: text });
+  await using _ = await run(builder, { kafka, applicationId: "counter", guarantee: "exactly-once" });
+  const page = await openPage("/flow");
+  await page.getByTitle(/^counter\nTo topic counts/).waitFor();
+  assert.deepEqual((await page.locator(".flow-name").allTextContents()).sort(), [
+    "<b>/ 100%",
+    "counter",
+    "counts",
+    "words",
+  ]);
+  await page.getByTitle(/To group <b>\/ 100%.*, lag 2/).waitFor();
+  await page.getByRole("link", { name: "Group No members <b>/ 100%" }).click();
+  await page.getByRole("heading", { name: "<b>/ 100%" }).waitFor();
+  await page.getByRole("link", { name: "Show the flow" }).click();
+  await page.getByText("With everything upstream and downstream.").waitFor();
+  assert.deepEqual(await page.locator(".flow-name").allTextContents(), ["words", "<b>/ 100%"]);
+  await page.close();
+});
+
+test("with 2,000 topics the picture is limited, and a search shows only the connected part", async () => {
+  const names = Array.from({ length: 2000 }, (_, index) => `topic-${String(index).padStart(4, "0")}`);
+  for (let first = 0; first < names.length; first += 250)
+    await admin.topics.create(names.slice(first, first + 250).map((name) => ({ name, partitions: 1 })));
+  const offsetsOf = (topics: readonly string[]) => topics.map((topic) => ({ topic, partition: 0, offset: 0 }));
+  await admin.groups.alterOffsets("archive", offsetsOf(names.slice(0, 1500)));
+  for (let index = 0; index < 30; index++)
+    await admin.groups.alterOffsets(`app-${index}`, offsetsOf(names.slice(index * 3, index * 3 + 3)));
+  const page = await openPage("/flow");
+  await page.getByText(/^80 of 1,5\d\d are shown/).waitFor();
+  await page.keyboard.press("/");
+  await page.keyboard.type("topic-0017");
+  await page.getByText("With everything upstream and downstream.").waitFor();
+  await page.locator(".flow-node").nth(3).waitFor({ state: "detached" });
+  assert.deepEqual((await page.locator(".flow-name").allTextContents()).sort(), ["app-5", "archive", "topic-0017"]);
+  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("Enter");
+  await page.getByRole("heading", { name: "topic-0017" }).waitFor();
+  await page.close();
+});
