@@ -4,7 +4,7 @@ import { queriesOf } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { Source } from "../sources/source.ts";
-import type { IntrospectionContext } from "./introspection/introspection-context.ts";
+import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
 import { columnWarnings } from "./schemas/column-warnings.ts";
 import { newestRecords } from "./schemas/newest-records.ts";
 
@@ -35,7 +35,7 @@ async function warningsOfColumns(source: Source, { kafka, state, session }: Intr
 
 function problemsOf(queries: readonly PersistentQuery[], { state }: IntrospectionContext): string[] {
   return queries.flatMap(({ id }) => {
-    const summary = state.queries.get(id)?.problems.summary;
+    const summary = queryStatusOf({ state }, id)?.problems.summary;
     return summary === undefined ? [] : [`In ${id}, ${summary}`];
   });
 }

@@ -8,7 +8,9 @@ import { readableSchemas } from "./readable-schemas.ts";
 import type { AuthenticatedUser } from "./user.ts";
 
 /** The parts of the state that statements use. */
-export type StatementState = Pick<ServiceState, "catalogue" | "queries" | "applyOptions" | "change">;
+export type StatementState = Pick<ServiceState, "catalogue" | "queries" | "applyOptions" | "change"> & {
+  readonly mayReadInputOf?: (queryId: string) => boolean;
+};
 
 /** Streams and tables over deleted topics stay visible. */
 export async function visibleState(state: ServiceState, user: AuthenticatedUser): Promise<StatementState> {
@@ -18,7 +20,12 @@ export async function visibleState(state: ServiceState, user: AuthenticatedUser)
   );
   const there = await state.kafka.admin().topics.describe([...new Set(unseen)]);
   const hidden = new Set(there.filter(({ error }) => error === undefined).map(({ name }) => name));
+  const readable = await readableTopics(state, user);
   return {
+    mayReadInputOf(queryId) {
+      const { queries, sources } = state.catalogue;
+      return queries.get(queryId)?.reads.every((name) => readable.has(sources.get(name)?.topic ?? "")) === true;
+    },
     get catalogue() {
       return visibleCatalogue(state.catalogue, hidden, user.principal);
     },
@@ -33,6 +40,15 @@ export async function visibleState(state: ServiceState, user: AuthenticatedUser)
     },
     change: (statement, properties) => state.change(statement, properties, user),
   };
+}
+
+/** Checks only the input of queries with row errors, so most statements need no request for it. */
+async function readableTopics({ catalogue, queries }: ServiceState, user: AuthenticatedUser): Promise<ReadonlySet<string>> {
+  const topics = [...catalogue.queries.values()]
+    .filter(({ id }) => (queries.get(id)?.problems.count ?? 0) > 0)
+    .flatMap(({ reads }) => reads.flatMap((name) => catalogue.sources.get(name)?.topic ?? []));
+  const results = topics.length === 0 ? [] : await user.kafka.admin().acls.authorizedOperations([...new Set(topics)]);
+  return new Set(results.filter(({ operations }) => operations?.has("READ")).map(({ name }) => name));
 }
 
 /** Users always see what they have created, so they can find out why a query has stopped. */

@@ -5,7 +5,7 @@ import { printSource } from "../../sources/print-source.ts";
 import type { Source } from "../../sources/source.ts";
 import { timestampText } from "../../values/time-text.ts";
 import type { SourceDescription } from "../entities.ts";
-import type { IntrospectionContext } from "./introspection-context.ts";
+import { type IntrospectionContext, queryStatusOf } from "./introspection-context.ts";
 import { queryInfo } from "./query-info.ts";
 import { fieldInfos } from "./schema-info.ts";
 import { type TopicMetrics, topicMetrics } from "./topic-metrics.ts";
@@ -90,7 +90,7 @@ function errorsText(queries: readonly PersistentQuery[], { state }: Introspectio
   const lines: string[] = [];
   let lastMs: number | undefined;
   for (const { id } of queries) {
-    const status = state.queries.get(id);
+    const status = queryStatusOf({ state }, id);
     if (status === undefined) continue;
     const { problems, failure } = status;
     count += problems.count;

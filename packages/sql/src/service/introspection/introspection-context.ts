@@ -16,6 +16,8 @@ export interface IntrospectionContext {
     readonly catalogue: Catalogue;
     /** The persistent queries, with their state on this server. */
     readonly queries: ReadonlyMap<string, QueryStatus>;
+    /** Undefined without a user. */
+    readonly mayReadInputOf?: (queryId: string) => boolean;
     /** For statements that are only planned. */
     applyOptions(properties: ReadonlyMap<string, string>): ApplyOptions;
   };
@@ -26,4 +28,21 @@ export interface IntrospectionContext {
   readonly sendToConnect?: SendToConnect | undefined;
 }
 
-export type QueryStatus = Pick<RunningQuery, "state" | "failure" | "tasks" | "problems">;
+export interface QueryStatus extends Pick<RunningQuery, "state" | "failure" | "tasks"> {
+  readonly problems: Pick<RunningQuery["problems"], "count" | "last" | "summary">;
+}
+
+const hiddenReason = "The reason is only shown to users who may read the query's input, because it may quote a record.";
+
+/** Returns the query's status, without the reasons of row errors if the user may not read its input. */
+export function queryStatusOf({ state }: Pick<IntrospectionContext, "state">, id: string): QueryStatus | undefined {
+  const status = state.queries.get(id);
+  if (status === undefined || state.mayReadInputOf?.(id) !== false) return status;
+  const { count, last } = status.problems;
+  const problems = {
+    count,
+    last: last.map((error) => ({ ...error, reason: hiddenReason })),
+    summary: count === 0 ? undefined : `some rows had errors. ${hiddenReason}`,
+  };
+  return { state: status.state, failure: status.failure, tasks: status.tasks, problems };
+}

@@ -4,7 +4,7 @@ import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { queryGraph } from "../../graph/query-graph.ts";
 import { printSteps } from "../../plan/print-steps.ts";
 import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
-import type { IntrospectionContext, QueryStatus } from "./introspection-context.ts";
+import { type IntrospectionContext, type QueryStatus, queryStatusOf } from "./introspection-context.ts";
 import { fieldInfos } from "./schema-info.ts";
 
 type WithState = Pick<IntrospectionContext, "state">;
@@ -32,7 +32,7 @@ function shownState(status: QueryStatus | undefined): QueryDisplayState {
 }
 
 export function describeQuery(query: PersistentQuery, { state }: WithState): DescribedQuery {
-  const status = state.queries.get(query.id);
+  const status = queryStatusOf({ state }, query.id);
   return {
     ...describePlanned(query, state.catalogue),
     id: query.id,
