@@ -45,10 +45,11 @@ const changes: readonly (readonly [request: RegExp, allowedTo: RegExp])[] = [
   [/measureDisk/, /^CLUSTER-ALTER$/],
   [/addRules|removeRule|removeUser|setPassword/, /^CLUSTER-ALTER$/],
   [/^registry (POST .*versions |DELETE|PUT .*config).*/, /^TOPIC-WRITE$/],
+  [/registerSchema|setCompatibility/, /^TOPIC-WRITE$/],
   [/produceRecord|inserts-stream|INSERT|DROP STREAM|terminate/, /^TOPIC-WRITE$/],
-  [/deleteTopic|emptyTopic/, /^TOPIC-DELETE$/],
+  [/deleteTopic|emptyTopic|rebuildTable/, /^TOPIC-DELETE$/],
   [/addPartitions/, /^TOPIC-ALTER$/],
-  [/changeSetting/, /^TOPIC-ALTER_CONFIGS$/],
+  [/changeSetting|endTable/, /^TOPIC-ALTER_CONFIGS$/],
   [/deleteGroup /, /^GROUP-DELETE$/],
   [/signIn|signOut/, /./],
 ];
@@ -67,6 +68,8 @@ const consoleInput = {
   ...{ type: "topic", name: "pay", setting: "retention.ms", value: null, key: null, headers: [], password: "new" },
   ...{ partitions: [{ topic: "pay", partition: 0, from: 0, to: 1 }], startOffset: 0, filter: "a > 1", times: [0] },
   ...{ from: [start], direction: "newer", limit: 1, at: "start", goal: { to: "earliest" } },
+  ...{ subject: "pay-value", subjects: ["pay-value", "other-value"], version: 1, level: "NONE", kind: "topic" },
+  ...{ schemaType: "AVRO", schema: avro("new"), references: [] },
 };
 const consoleInputs: Readonly<Record<string, object>> = {
   addPartitions: { partitions: 2 },
@@ -115,6 +118,7 @@ async function followFeeds(address: string, cookie: string): Promise<string | un
   if (!isOpen) return undefined;
   const inputOf = (feed: string) => ({
     ...{ topic: "pay", group: "readers", from: [start], key: "", text: "value" },
+    ...{ statements: "SELECT * FROM pay;", fromBeginning: true },
     ...(feed === "copyRecords" && { to: "pay" }),
   });
   const waiting = new Set(feedNames.keys());
@@ -252,6 +256,12 @@ test(`no route shows or changes more than the permission of its user allows (SAM
     await using page = new Kafka({ brokers: urls.gateway ?? "", sasl, logger: silentLogger });
     const [own] = await page.admin().acls.authorizedOperations(["pay"]);
     assert.equal(own?.operations?.has("READ") === true, username === "TOPIC-READ", `${username} at the gateway`);
+  }
+  for (const user of users) {
+    const { text } = await send(user, "console", "POST", "/api/readDataFlow", { find: "o" });
+    assert.doesNotMatch(text, /other/, `${user} in the data flow`);
+    assert.equal(text.includes("connector:out"), /^CLUSTER-(DESCRIBE|ALTER)$/.test(user), `${user} in the data flow`);
+    assert(!text.includes("topic:pay") || facts.schema?.[1].test(user), `${user} in the data flow`);
   }
   const referring = { schema: '"R"', references: [{ name: "R", subject: "other-value", version: 1 }] };
   for (const url of [

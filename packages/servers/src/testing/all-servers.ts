@@ -91,7 +91,7 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   const stateDirectory = join(folder, "sql");
   const engine = stack.use(await openService({ ...own, stateDirectory, readRules: loadAcls }));
   const connectRequesterFor = connectRequesterFactory({ connect });
-  await serve("sql", () =>
+  const sql = await serve("sql", () =>
     createSqlServer({
       engine,
       authenticate: sqlAuthenticator(engine, sessions, { tls: undefined, connectRequesterFor }),
@@ -102,7 +102,7 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
     createConsoleHttpServer({
       ...{ login: logIn, bootstrapServers: node.bootstrapServers, certificate: undefined, inside: undefined },
       ...{ isReadOnly: false, pagesDirectory: mkdtempSync(join(folder, "pages-")), allowedHosts: [] },
-      ...{ registry: { url: schemas }, connect: { url: connect }, tables: { url: catalog } },
+      ...{ registry: { url: schemas }, connect: { url: connect }, sql: { url: sql }, tables: { url: catalog } },
     }),
   );
 

@@ -78,8 +78,8 @@ function progressByTopic(positions: readonly Position[]): ReadonlyMap<string, To
   );
 }
 
-/** The transactional id of a streams application is its application id, the id of the process, and that of a thread. */
-const streamsTransactionalId = /^(.+)-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(?:-\d+)?$/;
+/** The application id, and then the process id of Samsa's streams, or the process id and the thread of Kafka's. */
+const streamsTransactionalIds = [/^(.+)-[\w-]{22}$/, /^(.+)-[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?:-\d+)?$/];
 
 /**
  * Returns the topics that the applications have written, by application id. Kafka does not record who writes a topic,
@@ -94,8 +94,9 @@ export async function readApplicationOutputs(
   if (applicationIds.size === 0) return outputs;
   const applicationOf = new Map<number, string>();
   for (const { transactionalId, producerId } of await unlessRefused(admin.transactions.list())) {
-    const id = streamsTransactionalId.exec(transactionalId)?.[1];
-    if (id !== undefined && applicationIds.has(id)) applicationOf.set(producerId, id);
+    const ids = streamsTransactionalIds.flatMap((pattern) => pattern.exec(transactionalId)?.[1] ?? []);
+    const id = ids.find((each) => applicationIds.has(each));
+    if (id !== undefined) applicationOf.set(producerId, id);
   }
   if (applicationOf.size === 0) return outputs;
   for (const { topic, producers = [] } of await unlessRefused(admin.transactions.producers(partitions)))
