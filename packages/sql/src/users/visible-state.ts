@@ -43,7 +43,10 @@ export async function visibleState(state: ServiceState, user: AuthenticatedUser)
 }
 
 /** Checks only the input of queries with row errors, so most statements need no request for it. */
-async function readableTopics({ catalogue, queries }: ServiceState, user: AuthenticatedUser): Promise<ReadonlySet<string>> {
+async function readableTopics(
+  { catalogue, queries }: ServiceState,
+  user: AuthenticatedUser,
+): Promise<ReadonlySet<string>> {
   const topics = [...catalogue.queries.values()]
     .filter(({ id }) => (queries.get(id)?.problems.count ?? 0) > 0)
     .flatMap(({ reads }) => reads.flatMap((name) => catalogue.sources.get(name)?.topic ?? []));

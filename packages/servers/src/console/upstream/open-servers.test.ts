@@ -96,27 +96,38 @@ test("the console's clients of SQL and the registry apply the user's permissions
     assert.doesNotMatch(String(shown), /a salary/);
   });
 
-  await context.test("changes in a read-only console and statements with files are refused before anything runs", async () => {
-    for (const change of ["DROP STREAM pay", "INSERT INTO pay (id) VALUES (1)", "TERMINATE ALL", "ALTER SYSTEM 'a' = 'b'"])
-      await assert.rejects(outputOf(admin, `SHOW STREAMS;\n ${change};`, true), /Line 2, column 2: .*read-only/);
-    await assert.rejects(outputOf(admin, `DEFINE x = 'STREAMS; DROP STREAM pay'; SHOW \${x};`, true), /A variable/);
-    await assert.rejects(outputOf(admin, "DROP STREAM pay; RUN SCRIPT 'a.sql';"), /only work in samsa sql/);
-    await assert.rejects(outputOf(admin, "SELECT * FROM pay; DROP STREAM pay;"), /must be the last statement/);
-    assert.deepEqual(await outputOf(admin, "SELECT id FROM pay;", true), ["9007199254740993"]);
-  });
+  await context.test(
+    "changes in a read-only console and statements with files are refused before anything runs",
+    async () => {
+      for (const change of [
+        "DROP STREAM pay",
+        "INSERT INTO pay (id) VALUES (1)",
+        "TERMINATE ALL",
+        "ALTER SYSTEM 'a' = 'b'",
+      ])
+        await assert.rejects(outputOf(admin, `SHOW STREAMS;\n ${change};`, true), /Line 2, column 2: .*read-only/);
+      await assert.rejects(outputOf(admin, `DEFINE x = 'STREAMS; DROP STREAM pay'; SHOW \${x};`, true), /A variable/);
+      await assert.rejects(outputOf(admin, "DROP STREAM pay; RUN SCRIPT 'a.sql';"), /only work in samsa sql/);
+      await assert.rejects(outputOf(admin, "SELECT * FROM pay; DROP STREAM pay;"), /must be the last statement/);
+      assert.deepEqual(await outputOf(admin, "SELECT id FROM pay;", true), ["9007199254740993"]);
+    },
+  );
 
-  await context.test("a subject is refused before the registry is requested, which may have another login", async () => {
-    // The SQL server stands for a registry: a request that reaches it fails in another way.
-    const registry = schemaRegistries({ url: openUrl }).registryFor?.(clients.mia, userOf("mia")) ?? assert.fail();
-    const schema = { subject: "pay-value", schemaType: "AVRO" as const, schema: '"int"', references: [] };
-    const references = [{ name: "R", subject: "other-value", version: 1 }];
-    for (const request of [
-      () => registry.read("other-value", 1),
-      () => registry.check({ ...schema, references }),
-      () => registry.register(schema),
-      () => registry.setCompatibility("pay-value", "NONE"),
-    ])
-      await assert.rejects(request, { code: "TOPIC_AUTHORIZATION_FAILED" });
-    await assert.rejects(registry.read("pay-value", 1), { name: "RegistryError" });
-  });
+  await context.test(
+    "a subject is refused before the registry is requested, which may have another login",
+    async () => {
+      // The SQL server stands for a registry: a request that reaches it fails in another way.
+      const registry = schemaRegistries({ url: openUrl }).registryFor?.(clients.mia, userOf("mia")) ?? assert.fail();
+      const schema = { subject: "pay-value", schemaType: "AVRO" as const, schema: '"int"', references: [] };
+      const references = [{ name: "R", subject: "other-value", version: 1 }];
+      for (const request of [
+        () => registry.read("other-value", 1),
+        () => registry.check({ ...schema, references }),
+        () => registry.register(schema),
+        () => registry.setCompatibility("pay-value", "NONE"),
+      ])
+        await assert.rejects(request, { code: "TOPIC_AUTHORIZATION_FAILED" });
+      await assert.rejects(registry.read("pay-value", 1), { name: "RegistryError" });
+    },
+  );
 });
