@@ -5,7 +5,7 @@ import { text } from "@samsa/client";
 import { Builder, run } from "@samsa/streams";
 import { openConsole } from "./console-under-test.ts";
 
-const { kafka, openPage } = await openConsole();
+const { kafka, bootstrap, openPage } = await openConsole();
 const admin = kafka.admin();
 
 test("a streams application is between its topics, without its changelog, and a group shows its lag", async () => {
@@ -20,7 +20,7 @@ test("a streams application is between its topics, without its changelog, and a 
     .toStream()
     .mapValues(String)
     .to("counts", { key: text, value: text });
-  await using _ = await run(builder, { kafka, applicationId: "counter", guarantee: "exactly-once" });
+  await using _ = await run(builder, { brokers: bootstrap, applicationId: "counter", guarantee: "exactly-once" });
   const page = await openPage("/flow");
   await page.getByTitle(/^counter\nTo topic counts/).waitFor();
   assert.deepEqual((await page.locator(".flow-name").allTextContents()).sort(), [

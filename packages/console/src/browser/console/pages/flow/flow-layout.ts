@@ -1,8 +1,13 @@
 /** Positions the nodes and edges of the data flow, in pixels. */
-import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel, type Point } from "@dagrejs/dagre";
+import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel } from "@dagrejs/dagre";
 
 export const nodeSize = { width: 176, height: 64 } as const;
 const labelSize = { width: 64, height: 34 } as const;
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
 
 export interface FlowLayout {
   readonly width: number;
