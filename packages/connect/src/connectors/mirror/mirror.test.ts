@@ -5,6 +5,7 @@ import { type ConsumedRecord, Kafka, silentLogger } from "@samsa/client";
 import { type RunningNode, startNode } from "samsa";
 import { openTestWorker, type TestWorker } from "../../testing/open-worker.ts";
 import { fastMirrorSettings } from "../../testing/two-clusters.ts";
+import { TargetTopics, type TargetTopicsOptions } from "./target-topics.ts";
 
 let old: RunningNode;
 let target: RunningNode;
@@ -70,6 +71,22 @@ test("mirrored records keep partition, key, headers, value and timestamp; new pa
   while ((await valuesOf())["max.message.bytes"] !== "2000000");
   assert.equal((await valuesOf())["retention.ms"], "86400000000");
   await producer.close();
+});
+
+test("the copy of a topic that is being restored is not closed to clients", async () => {
+  await kafka.admin().topics.create([{ name: "restored", configs: { "samsa.restore.unfinished": "a backup" } }]);
+  const [described] = await kafka.admin().topics.describe(["restored"]);
+  const targets = new TargetTopics({
+    source: kafka,
+    target: opened.kafka,
+    config: { "config.properties.exclude": [], "use.defaults.from": "target", "replication.factor": 1 },
+    policy: { remoteTopic: () => "restored-copy" },
+    logger: silentLogger,
+  } as unknown as TargetTopicsOptions);
+  await targets.require([{ name: "restored", id: described?.id, partitions: 1 }]);
+  await kafka.admin().topics.delete(["restored"]);
+  const [copy] = await opened.kafka.admin().configs.describe([{ type: "topic", name: "restored-copy" }]);
+  assert.deepEqual(copy?.configs?.filter(({ source }) => source === "DYNAMIC_TOPIC_CONFIG"), []);
 });
 
 test("a consumer group resumes in the target cluster at its translated offsets", async () => {

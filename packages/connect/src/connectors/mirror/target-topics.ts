@@ -7,6 +7,8 @@ import type { ReplicationPolicy } from "./replication-policy.ts";
 import { nameFilter, type TopicSettings } from "./settings.ts";
 
 const sizeSetting = "max.message.bytes";
+/** It closes a topic until `samsa restore` removes it, which would never happen to the copy. */
+const unfinishedRestoreSetting = "samsa.restore.unfinished";
 /** More than the header of a batch and the fields of its only record. */
 const batchOverheadBytes = 100;
 const sizeStepBytes = 1024 * 1024;
@@ -180,7 +182,7 @@ export class TargetTopics {
         continue;
       }
       const copied = found.configs.filter(({ name, isReadOnly, isSensitive }) => {
-        return !isReadOnly && !isSensitive && this.#isCopied(name);
+        return !isReadOnly && !isSensitive && name !== unfinishedRestoreSetting && this.#isCopied(name);
       });
       const own = copied.filter(
         ({ source: from }) => from === "DYNAMIC_TOPIC_CONFIG" || (usesDefaults && from !== "STATIC_BROKER_CONFIG"),
