@@ -137,6 +137,7 @@ async function openParts(startup: NodeStartup, configuration: EffectiveConfigura
     remoteStorage: remoteStorage?.health ?? null,
   });
   const services = createNodeServices(startup, { ...joined, health, recoveries: remoteStorage?.recoveries });
+  opened.whenVisible((image) => services.backupHolds.update(image));
   servicesByRole.broker.current = services;
   // A request to a controller's listener is for that controller, even if it is not the active one.
   const own = { controller: controller.requests, quorum: localQuorumAdministration(() => raft.requests) };

@@ -5,6 +5,7 @@
  * Invariant: each hold and each pause ends by itself unless it is renewed, so a killed backup blocks nothing for long.
  */
 import type { Clock, Timer } from "@samsa/env";
+import type { MetadataImage } from "@samsa/metadata/image";
 import type { Partitions } from "../partitions/partitions.ts";
 
 const holdMs = 60_000;
@@ -26,6 +27,7 @@ export class BackupHolds {
   /** At most one for each connection, whose requests are processed one at a time. */
   readonly #pausedCommits: (() => void)[] = [];
   #runningCommits = 0;
+  #topics: MetadataImage["topics"] | undefined;
 
   constructor(clock: Clock, partitions: Partitions) {
     this.#clock = clock;
@@ -54,9 +56,19 @@ export class BackupHolds {
       const expiry = this.#clock.setTimer(holdMs, () => this.hold(backupId, []));
       this.#holds.set(backupId, { topics: topics && new Set(topics), expiry });
     }
+    this.#holdLogs();
+    return true;
+  }
+
+  /** Called for each image that has become visible, because a replica that has moved here needs the hold, too. */
+  update({ topics }: MetadataImage): void {
+    if (topics !== this.#topics && this.#holds.size > 0) this.#holdLogs();
+    this.#topics = topics;
+  }
+
+  #holdLogs(): void {
     for (const { topic, log } of this.#partitions.all())
       log.holdRetention(retentionHolder, this.isHeld(topic) ? 0 : undefined);
-    return true;
   }
 
   pauseCommits(backupId: string): void {
