@@ -13,6 +13,10 @@ export interface ExportedMetadata
   extends Pick<Manifest, "clusterId" | "nextProducerId" | "topicDefaults" | "settings" | "credentials"> {
   readonly hasRemoteStorage: boolean;
   readonly topics: readonly TopicMetadata[];
+  /** Those of `__consumer_offsets` and `__transaction_state` that exist. */
+  readonly coordinatorTopics: readonly Pick<TopicMetadata, "name" | "partitionCount">[];
+  /** Undefined if the cluster has not recorded a backup. */
+  readonly lastBackupTimestamp: string | undefined;
   /** The ids of the backups from which topics are being restored, by topic. */
   readonly unfinishedRestores: ReadonlyMap<string, string>;
 }
@@ -30,6 +34,7 @@ interface ErrorResponse {
 const exportApi = { request: exportMetadataRequest, response: exportMetadataResponse };
 /** Their content is saved as offsets of groups and as records, or only makes sense in its own cluster. */
 const brokersOwnTopics = /^__(?:consumer_offsets|transaction_state|share_group_state|remote_log_metadata)$/;
+const coordinatorTopics = /^__(?:consumer_offsets|transaction_state)$/;
 const notPortableKeys: ReadonlySet<string> = new Set([
   ...[lastBackupKey, retentionResumeKey, unfinishedRestoreKey],
   // These belong to a running reassignment.
@@ -131,6 +136,8 @@ function metadataOf({ clusterId, hasRemoteStorage, configs, ...response }: Expor
   const unfinished = configs.filter(({ name, value }) => name === unfinishedRestoreKey && value !== "");
   return {
     ...{ clusterId, hasRemoteStorage, topicDefaults, nextProducerId: Number(response.nextProducerId) },
+    coordinatorTopics: response.topics.filter(({ name }) => coordinatorTopics.test(name)),
+    lastBackupTimestamp: configs.find(({ name }) => name === lastBackupKey)?.value,
     unfinishedRestores: new Map(unfinished.map(({ resourceName, value }) => [resourceName, value])),
     topics: response.topics
       .filter(({ name }) => !brokersOwnTopics.test(name))

@@ -1,6 +1,6 @@
 /** `samsa backup` and `samsa restore` with real nodes: the restored cluster is compared with the original. */
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -25,8 +25,12 @@ const smallNode = {
 const authorizer = { "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer" };
 const withAcls = { ...authorizer, "super.users": "User:ANONYMOUS" };
 
-async function startCluster(properties: Record<string, string> = {}, topics: Record<string, number> = {}) {
-  const node = await startNode({ properties: { ...smallNode, ...properties }, topics });
+async function startCluster(
+  properties: Record<string, string> = {},
+  topics: Record<string, number> = {},
+  options: { directory?: string } = {},
+) {
+  const node = await startNode({ properties: { ...smallNode, ...properties }, topics, ...options });
   const kafka = new Kafka({ brokers: node.bootstrapServers, allowAutoTopicCreation: false });
   const admin = kafka.admin();
   const producer = kafka.producer<string | null, string | null>();
@@ -55,7 +59,7 @@ async function startCluster(properties: Record<string, string> = {}, topics: Rec
     return { start, end, batches, records };
   }
   return {
-    ...{ kafka, admin, producer, samsa, read },
+    ...{ node, kafka, admin, producer, samsa, read },
     client: new BackupClient(kafka, { bootstrapServer: "", timeout: 5000 }),
     send: (topic: string, value: string | null, key: string | null = null) =>
       producer.send(topic, { partition: 0, key, value }),
@@ -74,6 +78,20 @@ async function startCluster(properties: Record<string, string> = {}, topics: Rec
       await node.stop();
     },
   };
+}
+
+/** A broker that is added to the cluster. */
+async function startSecondBroker({ node, admin }: Awaited<ReturnType<typeof startCluster>>) {
+  const data = newLocation();
+  const ids = `cluster.id=${(await admin.cluster.describe()).clusterId}\nnode.id=2\ndirectory.id=IV1MIkxgTTGZqEoyYw3rmQ`;
+  writeFileSync(join(data, "meta.properties"), `version=1\n${ids}\n`);
+  const properties = {
+    "node.id": "2",
+    "process.roles": "broker",
+    listeners: "PLAINTEXT://127.0.0.1:0",
+    "controller.quorum.voters": `1@127.0.0.1:${node.controllerPort}`,
+  };
+  return startNode({ directory: data, properties: { ...smallNode, ...properties } });
 }
 
 function recordsFiles(location: string): string[] {
@@ -244,6 +262,54 @@ test("later backups copy only what is new, unless the topic was recreated, trunc
   for (const topic of topics) assert.deepEqual(await restored.read(topic), await old.read(topic), topic);
 });
 
+test("a backup names the offsets that a log has lost, and an empty cluster with the old id cannot replace it", async () => {
+  const [location, data] = [newLocation(), newLocation()];
+  let firstBatchBytes: number;
+  {
+    await using old = await startCluster({}, { orders: 1 }, { directory: data });
+    for (const value of ["a", "b", "c"]) await old.send("orders", value);
+    firstBatchBytes = (await old.read("orders")).batches[0]?.length ?? 0;
+    await old.json("backup", location);
+  }
+  truncateSync(join(data, "orders-0/00000000000000000000.log"), firstBatchBytes);
+  {
+    await using truncated = await startCluster({}, {}, { directory: data });
+    await truncated.send("orders", "d");
+    assert.deepEqual((await truncated.json("backup", location)).warnings, [
+      "orders-0 has lost records: it ends at offset 2, and ended at 3 in the last backup.",
+    ]);
+  }
+  const empty = newLocation();
+  renameSync(join(data, "meta.properties"), join(data, "old.properties"));
+  const clusterId = /^cluster.id=(.*)$/m.exec(readFileSync(join(data, "old.properties"), "utf8"))?.[1];
+  writeFileSync(join(empty, "meta.properties"), `version=1\ncluster.id=${clusterId}\nnode.id=1\n`);
+  await using replaced = await startCluster({}, { orders: 1 }, { directory: empty });
+  assert.equal((await replaced.admin.cluster.describe()).clusterId, clusterId);
+  assert.match(await replaced.refusal("backup", location, "--keep", "1"), /has none of the topics of backup 2/);
+  await replaced.admin.topics.delete(["orders"]);
+  await replaced.json("restore", location);
+  assert.deepEqual((await replaced.read("orders")).records, ["0 =a", "1 =d"]);
+  await replaced.json("backup", location, "--force");
+  await replaced.json("backup", location);
+});
+
+test("a backup fails while the partitions of groups or transactions have no leader", async () => {
+  await using cluster = await startCluster({}, { orders: 1 });
+  const second = await startSecondBroker(cluster);
+  const names = ["__consumer_offsets", "__transaction_state"];
+  await cluster.admin.topics.create(names.map((name) => ({ name, assignments: [[2]] })));
+  await cluster.admin.groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);
+  assert.equal((await cluster.json("backup", newLocation())).groups, 1);
+  await second.stop();
+  while ((await cluster.client.brokers()).length > 1);
+  assert.match(
+    await cluster.refusal("backup", newLocation(), "--timeout", "2400"),
+    /__consumer_offsets-0 has no leader/,
+  );
+  const { coordinatorTopics } = await cluster.client.exportMetadata(1);
+  assert.deepEqual(coordinatorTopics.map(({ name }) => name).toSorted(), names);
+});
+
 test("a damaged or unfinished backup is refused with the object's name, before anything is written", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { orders: 1 });
@@ -348,7 +414,7 @@ test("of two backups at once only one gets the manifest; a hold keeps repartitio
   const purge = async () =>
     (await cluster.admin.records.delete([{ topic: "app-repartition", partition: 0, offset: 1 }]))[0];
   const holds = new BrokerHolds(cluster.client, manifest.id);
-  await holds.begin();
+  await holds.renew();
   assert.equal((await purge())?.error?.code, "POLICY_VIOLATION");
   await holds.release();
   assert.equal((await purge())?.lowWatermark, 1);
@@ -357,10 +423,11 @@ test("of two backups at once only one gets the manifest; a hold keeps repartitio
 test("a topic that a backup has yet to copy is not compacted until the hold is released", async () => {
   await using cluster = await startCluster({ "log.cleaner.backoff.ms": "5" });
   const configs = { "cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0" };
-  await cluster.admin.topics.create(["pending", "copied"].map((name) => ({ name, configs })));
   const holds = new BrokerHolds(cluster.client, "AAAAAAAAAAAAAAAAAAAAAQ");
   holds.pendingTopics = new Set(["pending"]);
-  await holds.begin();
+  await holds.renew();
+  // A replica that moves to a broker is also created after the hold.
+  await cluster.admin.topics.create(["pending", "copied"].map((name) => ({ name, configs })));
   const firstOffset = async (topic: string) => Number.parseInt((await cluster.read(topic)).records[0] ?? "0", 10);
   for (let round = 0; round < 3; round++) {
     const before = await firstOffset("copied");

@@ -14,7 +14,7 @@ import {
 import { print } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { BackupClient } from "./backup-client.ts";
+import { BackupClient, type ExportedMetadata } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
 import { BrokerHolds } from "./broker-holds.ts";
 import { type CopyContext, copyPartition } from "./copy-partition.ts";
@@ -67,7 +67,7 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
   let manifest: Manifest;
   let copiedBytes: number;
   try {
-    await holds.begin();
+    await holds.renew();
     const snapshot = await takeSnapshot(client, holds);
     void holds.keepRenewing();
     const { clusterId, nextProducerId, topicDefaults, settings, credentials, unfinishedRestores } = snapshot.metadata;
@@ -109,7 +109,8 @@ async function previousBackup(
   { force }: BackupOptions,
   warn: (text: string) => void,
 ): Promise<Pick<Manifest, "number" | "topics">> {
-  const { clusterId } = await client.admin.cluster.describe();
+  const [broker = -1] = await client.supportingBrokers();
+  const cluster = await client.exportMetadata(broker);
   const numbers = await location.numbers();
   const number = numbers.at(-1) ?? 0;
   for (const each of numbers.toReversed()) {
@@ -118,13 +119,24 @@ async function previousBackup(
       warn(`${location.manifestUrl(each)} is damaged, so all records are copied again.`);
       continue;
     }
-    if (manifest.clusterId !== clusterId && force !== true)
-      throw new StartError(
-        `${location.url} has the backups of cluster ${manifest.clusterId}, and this is cluster ${clusterId}. Use another location, or --force to continue there.`,
-      );
+    if (force !== true) refuseOtherCluster(location, manifest, cluster);
     return each === number ? manifest : { number, topics: [] };
   }
   return { number, topics: [] };
+}
+
+/** The id is not enough: Helm charts and containers give a new cluster the id of the one that it replaces. */
+function refuseOtherCluster({ url }: BackupLocation, last: Manifest, cluster: ExportedMetadata): void {
+  if (last.clusterId !== cluster.clusterId)
+    throw new StartError(
+      `${url} has the backups of cluster ${last.clusterId}, and this is cluster ${cluster.clusterId}. Use another location, or --force to continue there.`,
+    );
+  const ids = new Set(cluster.topics.map(({ id }) => id));
+  if (last.topics.length === 0 || last.topics.some(({ id }) => ids.has(id))) return;
+  if (cluster.lastBackupTimestamp === String(Math.floor(last.timestamp))) return;
+  throw new StartError(
+    `This cluster has none of the topics of backup ${last.number} in ${url}, so it seems to be a new one with the same id. Restore it first. After a restore, or to start anew, use another location, or --force once to continue there.`,
+  );
 }
 
 /** Compacted topics come first, because only they depend on holds that last. */

@@ -24,10 +24,6 @@ export class BrokerHolds {
     this.#backupId = backupId;
   }
 
-  async begin(): Promise<void> {
-    await this.#send(await this.#client.supportingBrokers(), false);
-  }
-
   /** Runs `read` while no transaction commits. Resolves to undefined if the pause has not lasted on all brokers. */
   async whileCommitsPause<Result>(read: () => Promise<Result>): Promise<Result | undefined> {
     const brokers = await this.#client.brokers();
@@ -46,6 +42,7 @@ export class BrokerHolds {
     return this.#client.exportMetadata(this.#freshestBroker);
   }
 
+  /** Also starts the holds. */
   async renew(): Promise<void> {
     await this.#send(await this.#client.brokers(), false);
   }

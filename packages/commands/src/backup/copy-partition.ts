@@ -99,6 +99,12 @@ async function reusableObjects(context: CopyContext, source: PartitionToCopy): P
     context.warn(
       `${name}: offsets ${previous.endOffset} to ${startOffset - 1} were deleted since the last backup, and are in none.`,
     );
+  if (previous.endOffset > endOffset) {
+    context.warn(
+      `${name} has lost records: it ends at offset ${endOffset}, and ended at ${previous.endOffset} in the last backup.`,
+    );
+    return [];
+  }
   const isUnchanged = previous.endOffset === endOffset;
   const objects = previous.objects.filter((object) => object.endOffset > startOffset);
   const last = objects.at(-1);
@@ -110,7 +116,7 @@ async function reusableObjects(context: CopyContext, source: PartitionToCopy): P
     return [];
   }
   const position = { offset: last.endOffset - 1, leaderEpoch: -1, bytesMax: 1 };
-  const fetched = last.endOffset > endOffset ? [] : await fetchBatches(context, source, position);
+  const fetched = await fetchBatches(context, source, position);
   if (typeof fetched === "number") return [];
   if (fetched[0] === undefined || identityOf(fetched[0]) !== previous.lastBatch) {
     if (!topic.isCompacted)

@@ -235,7 +235,7 @@ function nextSteps(
     ],
     [
       namesOf(({ configs }) => Boolean(configs["samsa.table.name"])),
-      "Iceberg tables that still exist are not continued; samsa tables shows how to replace them for these topics",
+      "Iceberg tables that still exist are not continued. samsa topics alter TOPIC --table --table-name NAME starts a second table for these topics",
     ],
   ];
   return steps.filter(([names]) => names.length > 0).map(([names, text]) => `${text}: ${shortList(names)}.`);

@@ -5,6 +5,7 @@
  * without transactions the order counts: positions come before the records that they describe, and records before
  * their schemas. After a restore such writers repeat some records, as after a crash, and skip none.
  */
+import { isDeepStrictEqual } from "node:util";
 import { KafkaError, type TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
 import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
@@ -30,11 +31,38 @@ export async function takeSnapshot(client: BackupClient, holds: BrokerHolds): Pr
     const before = await holds.exportMetadata();
     // Finds missing permissions and offline partitions before any commit has to wait.
     await offsetsAt(client, usableTopics(before), "latest");
+    const epochs = await coordinatorEpochs(client, before);
     const snapshot = await holds.whileCommitsPause(() => read(client, holds, before));
-    if (snapshot !== undefined) return snapshot;
+    if (snapshot !== undefined && isDeepStrictEqual(await coordinatorEpochs(client, snapshot.metadata), epochs))
+      return snapshot;
     if (attempt === attemptsMax)
       throw new StartError("The brokers are too slow or are restarting, so no consistent snapshot could be taken.");
   }
+}
+
+/**
+ * Rejects if a partition of the coordinators has no leader. Brokers report only on the partitions that they lead, so
+ * one that is offline or moves would hide its groups and its unfinished commits, without an error.
+ */
+async function coordinatorEpochs(
+  client: BackupClient,
+  { coordinatorTopics }: ExportedMetadata,
+): Promise<Map<string, number>> {
+  const found = await listOffsets(client, coordinatorTopics, "latest");
+  return new Map(found.map(({ topic, partition, leaderEpoch }) => [`${topic}-${partition}`, leaderEpoch]));
+}
+
+async function listOffsets(
+  { kafka, timeoutMs }: BackupClient,
+  topics: readonly Pick<TopicMetadata, "name" | "partitionCount">[],
+  at: "earliest" | "latest",
+) {
+  const partitions = topics.flatMap(({ name: topic, partitionCount }) =>
+    Array.from({ length: partitionCount }, (_, partition): TopicPartition => ({ topic, partition })),
+  );
+  // The retries end before the timeout, so that the error names the partition that has no leader.
+  const admin = kafka.admin({ brokerTimeoutMs: timeoutMs / 2 });
+  return partitions.length === 0 ? [] : allSucceeded(await admin.records.offsets(partitions, at));
 }
 
 async function read(client: BackupClient, holds: BrokerHolds, before: ExportedMetadata): Promise<Snapshot> {
@@ -67,15 +95,11 @@ function usableTopics({ topics, unfinishedRestores }: ExportedMetadata): TopicMe
 
 /** Resolves with the offsets of each topic's partitions, by topic id. */
 export async function offsetsAt(
-  { admin }: BackupClient,
+  client: BackupClient,
   topics: readonly TopicMetadata[],
   at: "earliest" | "latest",
 ): Promise<Map<string, number[]>> {
-  const partitions = topics.flatMap(({ name: topic, partitionCount }) =>
-    Array.from({ length: partitionCount }, (_, partition): TopicPartition => ({ topic, partition })),
-  );
-  const found = partitions.length === 0 ? [] : allSucceeded(await admin.records.offsets(partitions, at));
-  const byTopic = Map.groupBy(found, ({ topic }) => topic);
+  const byTopic = Map.groupBy(await listOffsets(client, topics, at), ({ topic }) => topic);
   return new Map(topics.map(({ id, name }) => [id, (byTopic.get(name) ?? []).map(({ offset }) => offset)]));
 }
 

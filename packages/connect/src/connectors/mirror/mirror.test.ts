@@ -86,7 +86,10 @@ test("the copy of a topic that is being restored is not closed to clients", asyn
   await targets.require([{ name: "restored", id: described?.id, partitions: 1 }]);
   await kafka.admin().topics.delete(["restored"]);
   const [copy] = await opened.kafka.admin().configs.describe([{ type: "topic", name: "restored-copy" }]);
-  assert.deepEqual(copy?.configs?.filter(({ source }) => source === "DYNAMIC_TOPIC_CONFIG"), []);
+  assert.deepEqual(
+    copy?.configs?.filter(({ source }) => source === "DYNAMIC_TOPIC_CONFIG"),
+    [],
+  );
 });
 
 test("a consumer group resumes in the target cluster at its translated offsets", async () => {
