@@ -18,7 +18,7 @@ const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
   ["mariadb", { "snapshot.on.alter": "true" }],
   ["mysql", { "snapshot.on.alter": "true" }],
   ["postgresql-sink", { "decode.keys": "true" }],
-  ["redis", { "decode.keys": "true" }],
+  ["redis", { "decode.keys": "true", "hash.replace": "true" }],
   ["opensearch", { "decode.keys": "true" }],
 ]);
 

@@ -53,6 +53,8 @@ export async function runSink(context: TaskContext, connector: SinkConnector, st
   const group = sinkGroup(connectorName, framework);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
   const instanceId = `connect-${connectorName}-${context.task}`;
+  /** The group's offsets of the partitions that continue at an offset of the sink's own. */
+  const committed = new Map<string, number>();
   const consumer = kafka.consumer({
     group,
     instanceId,
@@ -63,12 +65,25 @@ export async function runSink(context: TaskContext, connector: SinkConnector, st
     onAssigned: async (partitions) => {
       for (const { topic } of partitions) context.usesTopic(topic);
       const identified = partitions.map((each) => ({ ...each, topicId: topicIdOf(context, each.topic) }));
-      for (const stored of (await sink.offsets?.(identified)) ?? []) await consumer.seek(stored);
+      const stored = (await sink.offsets?.(identified)) ?? [];
+      for (const { topic, partition } of partitions) committed.delete(`${topic}-${partition}`);
+      for (const { topic, partition, offset } of stored.length === 0 ? [] : await kafka.admin().groups.offsets(group))
+        if (stored.some((each) => each.topic === topic && each.partition === partition))
+          committed.set(`${topic}-${partition}`, offset);
+      for (const each of stored) await consumer.seek(each);
     },
-    onDeleted: ({ topic, partition, offset, nextOffset }) =>
-      context.progress.problem(
-        `The offsets ${offset} to ${nextOffset - 1} of ${topic}-${partition} were deleted before the sink has read them, so its target lacks their records. Write them again from their source, and raise the topic's retention.`,
-      ),
+    onDeleted({ topic, partition, offset, nextOffset }) {
+      const name = `${topic}-${partition}`;
+      const deleted = `The offsets ${offset} to ${nextOffset - 1} of ${name} were deleted`;
+      const wasRead = (committed.get(name) ?? -1) >= nextOffset;
+      // A sink's own offset is the one after its last record, where a transaction has its commit marker.
+      if (wasRead && nextOffset === offset + 1)
+        return context.logger.info(`${deleted} after the sink had read them, and are not in its target.`);
+      const exception = wasRead || connector.commitsOffsets ? "transaction markers or skipped records" : "transaction markers";
+      return context.progress.problem(
+        `${deleted} before the sink has stored them. Unless they were ${exception}, its target lacks their records. Write them again from their source, and raise the topic's retention.`,
+      );
+    },
     onRevoked: (partitions) => (sink.onRevoked ?? sink.left)?.call(sink, partitions),
   });
   // After this time the consumer leaves its group, even if the sink does not end.

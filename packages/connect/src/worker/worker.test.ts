@@ -92,6 +92,31 @@ test("a sink's status names records that were deleted before it has read them", 
   await worker.delete("late");
 });
 
+test("a sink with its own offsets does not report a deleted commit marker that its group has read", async () => {
+  const written: number[] = [];
+  const storing = sink({
+    config: {},
+    open: async () => ({
+      write: async (records) => void written.push(...records.map(({ offset }) => offset)),
+      offsets: async (partitions) => partitions.map((each) => ({ ...each, offset: 1 })),
+    }),
+  });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { storing } });
+  const { worker, kafka } = opened;
+  const admin = kafka.admin();
+  const end = [{ topic: "quiet", partition: 0, offset: 2 }];
+  await admin.topics.create([{ name: "quiet" }]);
+  const producer = kafka.producer({ transactionalId: "quiet" });
+  for (const value of ["a", "b"]) await producer.transaction((each) => each.send("quiet", { value }));
+  await admin.groups.alterOffsets("connect-quiet", end);
+  await admin.records.delete(end);
+  await worker.configure("quiet", { "connector.class": "storing", topics: "quiet" });
+  await until(kafka, () => written.length > 0);
+  await worker.storage.configurationsCaughtUp();
+  assert.deepEqual([written, worker.storage.statuses.tasks("quiet").get(0)?.trace ?? ""], [[2], ""]);
+  await worker.delete("quiet");
+});
+
 test("a connector that is resumed and stopped in quick succession ends without tasks", async () => {
   await using opened = await openTestWorker(node.bootstrapServers, { connectors: { counter } });
   const { worker } = opened;

@@ -58,6 +58,10 @@ export class RedisAndSearchSinks {
     return (await this.#redis.keys(`${table}:*`)).sort();
   }
 
+  hashInRedis(key: string): Promise<Record<string, string>> {
+    return this.#redis.hgetall(key);
+  }
+
   async documentsInRedis<Document>(table: string): Promise<Document[]> {
     const keys = await this.keysInRedis(table);
     const texts = keys.length === 0 ? [] : await this.#redis.mget(keys);

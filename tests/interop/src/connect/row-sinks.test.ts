@@ -136,6 +136,18 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await eventuallyEquals(() => copies.rowsInSearch("grown"), ["1 5"]);
   },
 
+  async "a record replaces a hash except for its unchanged large values, unless hash.replace is false"() {
+    const key = { id: 1 };
+    await send("db.hashed", [{ key, after: { id: 1, a: "old", large: "kept" } }]);
+    await add("replaced", "redis", "db.hashed", { "value.type": "hash" });
+    await add("merged", "redis", "db.hashed", { "value.type": "hash", "hash.replace": "false", "key.format": `merged:\${key}` });
+    await eventuallyEquals(() => copies.keysInRedis("hashed"), ["hashed:1"]);
+    await send("db.hashed", [{ key, after: { id: 1, b: "new", large: "__debezium_unavailable_value" } }]);
+    const expected = { id: "1", b: "new", large: "kept" };
+    await eventuallyEquals(() => copies.hashInRedis("hashed:1"), expected);
+    await eventuallyEquals(() => copies.hashInRedis("merged:1"), { ...expected, a: "old" });
+  },
+
   async "a truncate record deletes only its own documents and keys"() {
     await send("db.keyless", [{ after: { id: 1 } }, { op: "t" }, { after: { id: 2 } }]);
     await send("db.keyed", [row(7)]);

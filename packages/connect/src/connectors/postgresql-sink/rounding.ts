@@ -1,4 +1,4 @@
-/** Finds values that PostgreSQL stores with fewer digits, and without an error. */
+/** Finds values that PostgreSQL stores with fewer digits or without their time zone, and without an error. */
 import type { Value } from "../row-changes/row-change.ts";
 import { formatTypedValue, logicalTypeOfSchemaName } from "../row-changes/typed-text.ts";
 import type { Column } from "./target-columns.ts";
@@ -10,6 +10,18 @@ const floatDigitsMax = 100;
 
 export const roundedValues = (table: string, name: string, { typeText }: Column): string =>
   `The column ${name} of ${table} has the type ${typeText}, so it stores some values with fewer digits. Give it a type that holds them, such as numeric or text, and reset the offsets.`;
+
+export const ignoredTimeZones = (table: string, name: string, { typeText }: Column): string =>
+  `The column ${name} of ${table} has the type ${typeText}, so it ignores the time zones of some values. Give it a type with time zone, and reset the offsets.`;
+
+/** A time that is followed by an offset or a zone other than UTC. */
+const zonedTime = /:\d\d(?:\.\d+)? ?(?:[AP]M ?)?(?:(?:GMT|UTC)?[+-][0:]*[1-9]|(?!(?:Z|UTC|GMT|[AP]M|BC|AD)\b)[a-z])/i;
+
+/** `written`: the result of `sqlValue`. */
+export function isTimeZoneIgnored(written: unknown, column: Column): boolean {
+  if (Array.isArray(written)) return written.some((item) => isTimeZoneIgnored(item, column));
+  return typeof written === "string" && /^_?time(?:stamp)?$/.test(column.name) && zonedTime.test(written);
+}
 
 export const canRound = ({ name }: Column): boolean => roundingTypes.test(name);
 

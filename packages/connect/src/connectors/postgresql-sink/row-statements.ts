@@ -3,7 +3,7 @@ import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { quotedName, quotedTable, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Row } from "../row-changes/row-change.ts";
-import { canRound, isRounded, roundedValues } from "./rounding.ts";
+import { canRound, ignoredTimeZones, isRounded, isTimeZoneIgnored, roundedValues } from "./rounding.ts";
 import { sqlValue } from "./sql-value.ts";
 import type { Column, Columns } from "./target-columns.ts";
 
@@ -123,6 +123,8 @@ export class RowStatements {
         return value !== undefined && isRounded(value, objects[at]?.[name], column);
       });
       if (isLossy) this.#report(roundedValues(this.#table, name, column));
+      if (objects.some((object) => isTimeZoneIgnored(object[name], column)))
+        this.#report(ignoredTimeZones(this.#table, name, column));
     }
     return count;
   }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Schema } from "../../connector/index.ts";
 import { typeOfSchema } from "../../connector/types.ts";
 import { columnTypeOf, isSafeTypeName } from "./column-type.ts";
-import { isRounded } from "./rounding.ts";
+import { isRounded, isTimeZoneIgnored } from "./rounding.ts";
 import { sqlValue } from "./sql-value.ts";
 import type { Column } from "./target-columns.ts";
 
@@ -74,4 +74,13 @@ test("a value counts as rounded if its column stores fewer digits", () => {
     const column = { name, typeText, length: undefined } as Column;
     assert.equal(isRounded(given, sqlValue(given, column, "v"), column), expected, `${value} in ${typeText}`);
   }
+});
+
+test("a time zone other than UTC counts as ignored in a column without one", () => {
+  const isIgnored = (value: unknown, name = "timestamp") => isTimeZoneIgnored(value, { name } as Column);
+  for (const zone of ["+02:00", ".5-0030", " CET", " GMT+0200", " PM Europe/Oslo"])
+    assert(isIgnored(`2026-01-01T10:00:00${zone}`), zone);
+  for (const zone of ["", "Z", ".123Z", "Z BC", "+00:00", " UTC", " PM", " GMT+0000"])
+    assert(!isIgnored(`2026-01-01T10:00:00${zone}`), zone);
+  assert.deepEqual([isIgnored(["10:00+02"], "_time"), isIgnored("10:00+02", "timetz")], [true, false]);
 });

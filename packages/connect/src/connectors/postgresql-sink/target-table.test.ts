@@ -1,4 +1,4 @@
-/** What a table reports if its primary key differs from the key of the records. */
+/** What a table writes for several changes of a row, and what it reports if its primary key differs from their key. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TransactionSql } from "postgres";
@@ -40,4 +40,35 @@ test("the PostgreSQL sink does not warn if the record key is the primary key, or
   for (const key of [null, "Oslo", { tenant: 7 }]) assert.equal(await reported(["id"], key), "");
   assert.equal(await reported([], { id: 1 }, { v: 2 }), "");
   assert.equal(await reported([], { id: 1 }, { op: "c", source: {}, before: null, after: { id: 1, v: 2 } }), "");
+});
+
+/** Returns the first word and the rows of each statement. */
+async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> {
+  const columns = ["id", "a", "b"].map((column) => ({
+    ...{ column, name: "int4", typeText: "integer", length: null },
+    ...{ isGenerated: false, isKey: column === "id" },
+  }));
+  const statements: unknown[] = [];
+  const unsafe = async (text: string, [rows = ""]: string[]) => {
+    if (text.includes("jsonb_to_recordset")) statements.push([text.split(" ")[0], ...JSON.parse(rows)]);
+    return text.includes("pg_attribute") ? columns : [];
+  };
+  const table = new TargetTable(
+    { schema: "public", table: "items" },
+    { isPlaceholder: () => false, decodesKeys: true, isCompacted: async () => false, isEvolving: true, report() {} },
+  );
+  const records = values.map((value) => ({ topic: "items", key: { value: { id: 1 } }, value: { value }, headers: [] }));
+  const changes = records.map((record) => rowChangeOf(record as unknown as SinkRecord, true)!);
+  await table.apply({ unsafe } as unknown as TransactionSql, changes);
+  return statements;
+}
+
+test("records that omit columns have the same result in one batch as in several", async () => {
+  const whole = { id: 1, a: 1, b: 2 };
+  assert.deepEqual(await statementsFor({ id: 1, a: 1 }, { id: 1, b: 2 }), [["INSERT", whole]]);
+  assert.deepEqual(await statementsFor({ id: 1, a: 1 }, null, { id: 1, b: 2 }), [
+    ["DELETE", { id: 1 }],
+    ["INSERT", { id: 1, b: 2 }],
+  ]);
+  assert.deepEqual(await statementsFor(null, whole), [["INSERT", whole]]);
 });

@@ -23,7 +23,7 @@ export class TargetTable {
     this.#options = options;
   }
 
-  /** Applies changes in their order. Of several changes of one row only the last one is written. */
+  /** Applies changes in their order. Several changes of one row are written as one, with the same result. */
   async apply(sql: TransactionSql, given: readonly RowChange[]): Promise<void> {
     if (this.#columns.size === 0) await this.#read(sql);
     const { changes, mayHaveKey } = await this.#withKeys(given);
@@ -94,6 +94,7 @@ export class TargetTable {
 
   async #applyKeyed(statements: RowStatements, key: readonly string[], changes: readonly RowChange[]): Promise<void> {
     const newest = new Map<string, { readonly key: Row; readonly row: Row | undefined }>();
+    const deleted = new Set<string>();
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
       const values = this.#keyValues(change, key, candidates);
       const identity = printJson(
@@ -103,6 +104,7 @@ export class TargetTable {
       );
       const before = newest.get(identity)?.row;
       newest.delete(identity);
+      if (change.row === undefined) deleted.add(identity);
       // The key of a plain record may have columns that its value lacks.
       newest.set(identity, {
         key: values,
@@ -115,9 +117,14 @@ export class TargetTable {
       if (change.before !== undefined) put(change, [change.before], undefined);
       if (change.row !== undefined || change.before === undefined) put(change, [change.key, change.row], change.row);
     }
+    // An envelope has all columns of its source, and a deletion could cascade.
+    if (changes.some(({ isEnvelope }) => isEnvelope)) deleted.clear();
+    // A plain row that returns after its deletion must not keep the old values of the columns that it omits.
     await statements.delete(
       key,
-      [...newest.values()].flatMap((each) => (each.row === undefined ? [each.key] : [])),
+      [...newest].flatMap(([identity, { key, row }]) =>
+        row === undefined || (deleted.has(identity) && this.#omitsColumns(row)) ? [key] : [],
+      ),
     );
     const rows = [...newest.values()].flatMap(({ row }) => (row === undefined ? [] : [row]));
     const canUpsert = key === this.#primaryKey && !this.#columns.get(key[0] ?? "")?.isKeyDeferrable;
@@ -149,12 +156,18 @@ export class TargetTable {
     );
   }
 
-  /** A large value that this change left out may be in the one before. */
+  /** False if the row needs a large value of the stored one. */
+  #omitsColumns(row: Row): boolean {
+    if ([...row.values()].some(({ value }) => this.#isPlaceholder(value))) return false;
+    return [...this.#columns].some(([name, { isGenerated }]) => !isGenerated && !row.has(name));
+  }
+
+  /** A column or a large value that this change left out may be in the one before. */
   #withKnownValues(row: Row, before: Row | undefined): Row {
     if (before === undefined) return row;
-    return new Map(
-      [...row].map(([name, value]) => [name, this.#isPlaceholder(value.value) ? (before.get(name) ?? value) : value]),
-    );
+    const merged = new Map(before);
+    for (const [name, value] of row) if (!this.#isPlaceholder(value.value) || !before.has(name)) merged.set(name, value);
+    return merged;
   }
 
   /** Consecutive inserts share a statement. */

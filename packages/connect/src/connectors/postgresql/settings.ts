@@ -175,7 +175,7 @@ export const settingDefinitions = {
     default: "precise",
     values: ["precise", "double", "string"],
     group: "Values",
-    doc: "How numeric columns are written.",
+    doc: "How numeric columns are written. double rounds them to about 15 digits.",
   },
   "time.precision.mode": {
     type: "string",

@@ -40,6 +40,11 @@ const definitions = {
     values: ["json", "hash"],
     doc: "Whether a row is stored as JSON text or as a hash with a field for each column.",
   },
+  "hash.replace": {
+    type: "boolean",
+    default: false,
+    doc: "Whether a record replaces the whole hash. Otherwise the fields that it omits keep their values.",
+  },
   ...rowSettings,
 } as const;
 
@@ -88,6 +93,7 @@ class RedisWriter {
   readonly #redis: Redis;
   readonly #context: Context;
   readonly #isHash: boolean;
+  readonly #replacesHashes: boolean;
   readonly #isPlaceholder: (value: unknown) => boolean;
   readonly #warn: (text: string) => void;
   readonly #owners = new KeyPrefixOwners((commands) => this.#run(commands));
@@ -96,6 +102,7 @@ class RedisWriter {
     this.#redis = redis;
     this.#context = context;
     this.#isHash = context.config["value.type"] === "hash";
+    this.#replacesHashes = this.#isHash && context.config["hash.replace"];
     this.#isPlaceholder = placeholderPredicate(context.config["unavailable.value.placeholder"]);
     this.#warn = warnOnce(context.logger);
   }
@@ -126,11 +133,12 @@ class RedisWriter {
     const writes = await rowWrites(changes, {
       isPlaceholder: this.#isPlaceholder,
       onMissingValues: ({ topic }) => this.#report(missingValuesMessage(topic)),
-      keepsFields: this.#isHash,
+      keepsFields: this.#isHash && !this.#replacesHashes,
       read: (names) => this.#read(names),
     });
-    const commands = writes.flatMap((write) => commandsOf(write, this.#isHash));
-    if (contested.length === 0) {
+    const commands = writes.flatMap((write) => commandsOf(write, this.#isHash, this.#replacesHashes));
+    // A replaced hash is deleted first, which neither a reader nor a retry may see.
+    if (contested.length === 0 && !this.#replacesHashes) {
       await this.#run(commands);
       return true;
     }
@@ -218,7 +226,7 @@ function named(change: RowChange, format: string): ChangeWithRowName[] {
 }
 
 /** In a hash, columns that are null have no field. */
-function commandsOf({ name, document }: RowWrite, isHash: boolean): Command[] {
+function commandsOf({ name, document }: RowWrite, isHash: boolean, replacesHash: boolean): Command[] {
   if (document === undefined) return [["del", name]];
   if (!isHash) return [["set", name, printJson(document)]];
   const entries = Object.entries(document);
@@ -227,7 +235,8 @@ function commandsOf({ name, document }: RowWrite, isHash: boolean): Command[] {
     .filter(([, value]) => value !== null)
     .flatMap(([column, value]) => [column, printUnquoted(value)]);
   const commands: Command[] = [];
-  if (missing.length > 0) commands.push(["hdel", name, ...missing]);
+  if (replacesHash) commands.push(["del", name]);
+  else if (missing.length > 0) commands.push(["hdel", name, ...missing]);
   if (texts.length > 0) commands.push(["hset", name, ...texts]);
   return commands;
 }
