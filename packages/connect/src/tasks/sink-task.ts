@@ -79,7 +79,8 @@ export async function runSink(context: TaskContext, connector: SinkConnector, st
       // A sink's own offset is the one after its last record, where a transaction has its commit marker.
       if (wasRead && nextOffset === offset + 1)
         return context.logger.info(`${deleted} after the sink had read them, and are not in its target.`);
-      const exception = wasRead || connector.commitsOffsets ? "transaction markers or skipped records" : "transaction markers";
+      const exception =
+        wasRead || connector.commitsOffsets ? "transaction markers or skipped records" : "transaction markers";
       return context.progress.problem(
         `${deleted} before the sink has stored them. Unless they were ${exception}, its target lacks their records. Write them again from their source, and raise the topic's retention.`,
       );

@@ -140,7 +140,11 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     const key = { id: 1 };
     await send("db.hashed", [{ key, after: { id: 1, a: "old", large: "kept" } }]);
     await add("replaced", "redis", "db.hashed", { "value.type": "hash" });
-    await add("merged", "redis", "db.hashed", { "value.type": "hash", "hash.replace": "false", "key.format": `merged:\${key}` });
+    await add("merged", "redis", "db.hashed", {
+      "value.type": "hash",
+      "hash.replace": "false",
+      "key.format": `merged:\${key}`,
+    });
     await eventuallyEquals(() => copies.keysInRedis("hashed"), ["hashed:1"]);
     await send("db.hashed", [{ key, after: { id: 1, b: "new", large: "__debezium_unavailable_value" } }]);
     const expected = { id: "1", b: "new", large: "kept" };

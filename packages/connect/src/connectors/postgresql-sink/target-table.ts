@@ -166,7 +166,8 @@ export class TargetTable {
   #withKnownValues(row: Row, before: Row | undefined): Row {
     if (before === undefined) return row;
     const merged = new Map(before);
-    for (const [name, value] of row) if (!this.#isPlaceholder(value.value) || !before.has(name)) merged.set(name, value);
+    for (const [name, value] of row)
+      if (!this.#isPlaceholder(value.value) || !before.has(name)) merged.set(name, value);
     return merged;
   }
 

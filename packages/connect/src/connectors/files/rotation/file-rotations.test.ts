@@ -221,6 +221,18 @@ test("a file that was rotated and compressed while the source was stopped is rep
   assert.match(folder.problem, /Lines after byte 4 .* app\.log\.1\.gz/);
 });
 
+test("files that were rotated after a compressed one are reported as unread", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  await folder.stop();
+  folder.write("app.log.2.gz", gzipSync("one\ntwo\n"));
+  folder.write("app.log.1", "three\n");
+  folder.replace("app.log", "four\n");
+  await folder.poll();
+  assert.match(folder.problem, /files that were rotated after it/);
+});
+
 test("lines lost while the file source was stopped are reported, even after another restart", async () => {
   const cases: readonly (readonly [change: (folder: Folder) => void, expected: RegExp])[] = [
     [(folder) => fs.rmSync(folder.pathOf("app.log")), /deleted or moved while .* after byte 4/],

@@ -13,7 +13,7 @@ export function lostLinesMessage(reading: FileReader, files: ReadonlyMap<string,
   const names = [...files.keys()];
   const compressed = reading.isRotated ? undefined : names.find((name) => isCompressedName(name, origin));
   if (compressed !== undefined && files.has(filename))
-    return `${filename} was rotated and compressed before its end was seen. Lines after byte ${position} of the old file are not read; look for them in files such as ${compressed}. logrotate's delaycompress avoids this.`;
+    return `${filename} was rotated and compressed before its end was seen. Lines after byte ${position} of the old file are not read; look for them in files such as ${compressed}. The files that were rotated after it are only read if the pattern matches them. logrotate's delaycompress avoids this for one rotation.`;
   const event = files.has(filename) ? "was replaced or truncated" : "was deleted or moved";
   const advice = "If they exist in another file, add that to the connector's files.";
   if (reading.isBehind) return `${filename} ${event} before its lines after byte ${position} were read. ${advice}`;
