@@ -14,6 +14,7 @@
  *   npm run bench -- sql              what a row costs a query, beside the same graph in Kafka Streams; [quick]
  *   npm run bench -- search           records a second that the console searches; [quick]
  *   npm run bench -- connect          what a changed row costs from PostgreSQL to its topic, beside Debezium; [quick]
+ *   npm run bench -- diskless         latency, requests and the start of a diskless node; [quick]
  *   npm run bench -- tiered           what segments in an object store cost, beside Apache Kafka; [quick]
  *   npm run bench -- lake             what a record costs from its topic to its table, beside Iceberg's sink; [quick]
  *   npm run bench -- backup           MB/s and memory of a backup and a restore, for 1 GB and 10 GB; [quick]
@@ -94,6 +95,11 @@ switch (name) {
   case "connect": {
     const { runConnectBench } = await import("./connect.ts");
     await runConnectBench(words.includes("quick") ? "quick" : "full");
+    break;
+  }
+  case "diskless": {
+    const { runDisklessBench } = await import("./diskless.ts");
+    await runDisklessBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "tiered": {
