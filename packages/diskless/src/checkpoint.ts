@@ -149,15 +149,16 @@ export async function deleteReplacedObjects(
 ): Promise<void> {
   const contained = (await store.listJournal()).filter((entry) => entry.number <= (checkpoint?.number ?? 0));
   await store.delete(contained.filter(({ isFence }) => !isFence).map(({ number }) => journalKey(number)));
-  const unused: string[] = [];
+  const names: string[] = [];
   let previousSequence = 0;
   for (const name of (await store.list(packFolder)).keys()) {
     const writer = parsePackName(name);
     if (writer === undefined || writer.fence > fence) continue;
     if (writer.fence === previousFence) previousSequence = Math.max(previousSequence, writer.sequence);
-    if (name !== checkpoint?.name && checkpoint?.packs[name] === undefined) unused.push(name);
+    names.push(name);
   }
   // In a folder, a write that the predecessor did not finish leaves a file that is not listed.
-  if (previousFence > 0) unused.push(packName(previousFence, previousSequence + 1));
+  if (previousFence > 0) names.push(packName(previousFence, previousSequence + 1));
+  const unused = names.filter((name) => name !== checkpoint?.name && checkpoint?.packs[name] === undefined);
   await store.delete(unused.map((name) => packFolder + name));
 }

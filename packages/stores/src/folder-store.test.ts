@@ -64,3 +64,19 @@ test("a failed write leaves no file, and can be retried", async () => {
   assert.equal(await settle(store.putNew("v1", Buffer.from("b"))), true);
   assert.equal((await settle(store.get("v1"))).toString(), "b");
 });
+
+test("a listing has the successor of an object that is deleted while it runs", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  const store = new FolderStore(simulation.world("host").files, "/store");
+  const listed = async (): Promise<string[]> => {
+    for (const key of ["a/1", "a/2"]) await store.putNew(key, Buffer.from(key));
+    const keys: string[] = [];
+    for await (const { key } of store.list("a/")) {
+      if (keys.push(key) > 1) continue;
+      await store.putNew("a/3", Buffer.from("3"));
+      await store.delete(["a/2"]);
+    }
+    return keys;
+  };
+  assert.deepEqual(await simulation.settle(listed(), { eventsMax: 10_000 }), ["a/1", "a/3"]);
+});

@@ -135,6 +135,7 @@ async function openParts(startup: NodeStartup, configuration: EffectiveConfigura
     disks: logs.disks,
     certificates: tls.expiries,
     remoteStorage: remoteStorage?.health ?? null,
+    journalProblem: world.journal?.problem,
   });
   const services = createNodeServices(startup, { ...joined, health, recoveries: remoteStorage?.recoveries });
   opened.whenVisible((image) => services.backupHolds.update(image));

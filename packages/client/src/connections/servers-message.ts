@@ -43,6 +43,8 @@ export interface BrokerHealth {
     readonly lagBytes: number;
     readonly laggingTopics: readonly string[];
   } | null;
+  /** Why a diskless broker refuses appends; undefined if it does not. */
+  readonly journalProblem?: string | undefined;
 }
 
 export interface ServersOfBroker {

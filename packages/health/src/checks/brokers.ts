@@ -8,7 +8,12 @@ import { listed } from "./sentences.ts";
 const certificateWarningMs = 14 * 86_400_000;
 
 export function checkBrokers({ brokers, nowMs }: ClusterState): Finding[] {
-  return brokers.flatMap((broker) => [...certificates(broker, nowMs), ...remoteStorage(broker), ...servers(broker)]);
+  return brokers.flatMap((broker) => [
+    ...certificates(broker, nowMs),
+    ...remoteStorage(broker),
+    ...journal(broker),
+    ...servers(broker),
+  ]);
 }
 
 function certificates({ id, health }: BrokerState, nowMs: number): Finding[] {
@@ -42,6 +47,17 @@ function remoteStorage({ id, health }: BrokerState): Finding[] {
       advice: "Repair the store or the node's access to it. The node retries by itself.",
       nodes: [id],
       topics: laggingTopics,
+    }),
+  ];
+}
+
+function journal({ id, health }: BrokerState): Finding[] {
+  if (health?.journalProblem === undefined) return [];
+  return [
+    finding("journal-stalled", "critical", {
+      cause: `Node ${id} is diskless and refuses records: ${health.journalProblem}`,
+      advice: "Repair the store or the node's access to it. The node retries by itself.",
+      nodes: [id],
     }),
   ];
 }

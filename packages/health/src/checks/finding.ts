@@ -26,6 +26,7 @@ export const findingCodes = [
   "query-failed",
   "table-lagging",
   "remote-storage-lagging",
+  "journal-stalled",
   "backup-old",
   "restore-unfinished",
   "check-failed",

@@ -10,7 +10,6 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { metricsSettingsOf, type NodeServers } from "@samsa/servers";
 import { machineNameFor } from "@samsa/servers/machine-name";
 import { openMonitoringPort } from "@samsa/servers/open-watch-port";
-import { stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { nodeConfigOf } from "../settings/node-config.ts";
 import { disklessSettingsOf } from "../settings/samsa-keys.ts";
 import { explainFailures } from "../start/start-failure.ts";
@@ -32,9 +31,11 @@ export async function runDiskless(world: World, config: BrokerConfig, run: Diskl
   const { servers } = run;
   const starting = "The node is downloading its directory, or waiting for the store.";
   const directory = await whileNotReady(config, servers, starting, () => openDirectory(world, config, run));
+  const signal = Promise.withResolvers<void>();
   let isSignalled = false;
   const beginStop = (): void => {
     isSignalled = true;
+    signal.resolve();
     directory.beginStop();
   };
   const served = run.serve({ world: directory.world, store: directory.store, beginStop });
@@ -47,7 +48,10 @@ export async function runDiskless(world: World, config: BrokerConfig, run: Diskl
   world.logger.warn(
     "This node is fenced. It has closed its listeners, and stays alive but not ready until it is stopped",
   );
-  await whileNotReady(config, servers, message, () => untilSignal(world));
+  // Signal handlers do not keep a process alive.
+  const alive = setInterval(() => {}, 3_600_000);
+  await whileNotReady(config, servers, message, () => signal.promise);
+  clearInterval(alive);
   return 0;
 }
 
@@ -85,12 +89,4 @@ async function whileNotReady<T>(
   } finally {
     for (const port of ports) port?.close();
   }
-}
-
-function untilSignal({ logger }: World): Promise<void> {
-  // Signal handlers do not keep a process alive.
-  const alive = setInterval(() => {}, 3_600_000);
-  return new Promise<void>((resolve) => stopOnSignals(async () => resolve(), logger)).finally(() =>
-    clearInterval(alive),
-  );
 }

@@ -73,6 +73,14 @@ export class DisklessHosts implements AsyncDisposable {
     return { daemon, directory, bootstrap: this.bootstrap[host] ?? "", healthUrl };
   }
 
+  /** The logs of the last three nodes. */
+  output(): string {
+    return this.#daemons
+      .slice(-3)
+      .map((daemon) => daemon.output().slice(-4000))
+      .join("\n");
+  }
+
   /** Kills the node, and deletes its directory. */
   async kill({ daemon, directory }: DisklessProcess): Promise<void> {
     await daemon.end("SIGKILL");

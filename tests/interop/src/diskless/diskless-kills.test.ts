@@ -33,7 +33,11 @@ const padded = (count: number) => `${count} `.padEnd(2000, "v");
 /** Writes to four topics and reads one of them, and remembers each response. */
 class Load {
   /** By topic, the values by offset. */
-  readonly known = { orders: new Map<number, string>(), loose: new Map<number, string>(), stock: new Map<number, string>() };
+  readonly known = {
+    orders: new Map<number, string>(),
+    loose: new Map<number, string>(),
+    stock: new Map<number, string>(),
+  };
   readonly committed: string[] = [];
   readonly #running: Promise<unknown>;
   #isOver = false;
@@ -56,10 +60,17 @@ class Load {
         this.#note("orders", order.offset, value);
         this.#note("stock", stock.offset, value);
       }),
-      this.#repeat(async (count) => this.#note("loose", (await loose.send("loose", { value: `${count}` })).offset, `${count}`)),
+      this.#repeat(async (count) =>
+        this.#note("loose", (await loose.send("loose", { value: `${count}` })).offset, `${count}`),
+      ),
       this.#repeat(async (count) => {
         const values = [padded(2 * count), padded(2 * count + 1)];
-        await transactional.transaction((each) => each.send("payments", values.map((value) => ({ value }))));
+        await transactional.transaction((each) =>
+          each.send(
+            "payments",
+            values.map((value) => ({ value })),
+          ),
+        );
         this.committed.push(...values);
       }),
     ]);
@@ -137,12 +148,18 @@ test(`a diskless node loses nothing in ${kills} kills and ${twins} frozen twins`
   await using hosts = await DisklessHosts.create(server ? "s3://lake/shop" : requested, server?.environment);
   let host: 0 | 1 = 0;
   let node = await hosts.start({ settings });
-  await using kafka = new Kafka({ brokers: hosts.bootstrap, timeoutMs, requestTimeoutMs: 5000, logger: silentLogger });
+  const kafka = new Kafka({ brokers: hosts.bootstrap, timeoutMs, requestTimeoutMs: 5000, logger: silentLogger });
+  await using closing = new AsyncDisposableStack();
+  // After a failure, closing fails too, and would hide the reason.
+  closing.defer(() => kafka.close().catch(() => {}));
+  context.after(() => context.passed || context.diagnostic(hosts.output()));
   const configs = { "internal.segment.bytes": "16384" };
-  await kafka.admin().topics.create([
-    ...["orders", "loose", "payments"].map((name) => ({ name, configs })),
-    { name: "stock", configs: { ...configs, "cleanup.policy": "compact" } },
-  ]);
+  await kafka
+    .admin()
+    .topics.create([
+      ...["orders", "loose", "payments"].map((name) => ({ name, configs })),
+      { name: "stock", configs: { ...configs, "cleanup.policy": "compact" } },
+    ]);
   const load = new Load(kafka);
   for (let left = { kills, twins }; left.kills + left.twins > 0; ) {
     await load.advanced();
@@ -181,5 +198,7 @@ test(`a diskless node loses nothing in ${kills} kills and ${twins} frozen twins`
     found = await orphans(hosts.store, { ...process.env, ...server?.environment }).catch(String);
     return Array.isArray(found) && found.length === 0;
   }).catch((cause: unknown) => assert.fail(new Error(JSON.stringify(found), { cause })));
-  context.diagnostic(`${orders.size} orders, ${loose.size} records with acks=1, ${load.committed.length / 2} transactions`);
+  context.diagnostic(
+    `${orders.size} orders, ${loose.size} records with acks=1, ${load.committed.length / 2} transactions`,
+  );
 });

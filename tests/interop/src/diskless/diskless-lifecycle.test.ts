@@ -19,7 +19,11 @@ async function samsa(hosts: DisklessHosts, args: readonly string[], exitCode = 0
 async function contentOf(bootstrap: string): Promise<unknown> {
   await using kafka = new Kafka({ brokers: bootstrap, timeoutMs: 120_000, logger: silentLogger });
   const records: unknown[] = [];
-  for await (const { offset, timestamp, value } of kafka.consumer({ topics: "orders", from: "earliest", value: text })) {
+  for await (const { offset, timestamp, value } of kafka.consumer({
+    topics: "orders",
+    from: "earliest",
+    value: text,
+  })) {
     records.push([offset, timestamp, value]);
     if (value === "last") break;
   }
@@ -48,7 +52,8 @@ test("a directory is uploaded, and Apache Kafka returns the same records and off
 
   const setup = await setUpNode({ quorum: "standalone", formatBy: "samsa" });
   try {
-    const restore = (directory: string, code = 0) => samsa(hosts, ["remote-storage", "restore", hosts.store, directory], code);
+    const restore = (directory: string, code = 0) =>
+      samsa(hosts, ["remote-storage", "restore", hosts.store, directory], code);
     assert.match(await restore(setup.logDirectory, 1), /is not empty. Nothing was deleted/);
     const restored = join(hosts.folder, "restored");
     assert.match(await restore(restored), /Restored \d+ files/);
@@ -99,7 +104,10 @@ test("ACLs, schemas, connectors, SQL and tables survive a kill with all local fi
   await command("connect add orders-in file-source file=orders.csv topic=orders");
   const ksql = `CREATE STREAM orders (city VARCHAR) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON');
     CREATE TABLE cities AS SELECT city, COUNT(*) AS n FROM orders GROUP BY city;`;
-  assert.match(await request(`${sql}/ksql`, { ksql, streamsProperties: { "auto.offset.reset": "earliest" } }), /SUCCESS/);
+  assert.match(
+    await request(`${sql}/ksql`, { ksql, streamsProperties: { "auto.offset.reset": "earliest" } }),
+    /SUCCESS/,
+  );
   await eventually(count, /"columns":\[2\]/);
   await eventually(tables, /"rows":2/);
 

@@ -92,14 +92,23 @@ simulated("while the store is away producers get a retriable error, and stored r
   const { node, directory } = await nodes.start("one");
   await kafka.admin().topics.create([{ name: "orders" }]);
   await kafka.producer().send("orders", { value: "stored" });
-  await nodes.sleep(30_000);
+  await nodes.sleep(15_000);
   const { lastObject } = directory.world.journal.status();
-  await nodes.sleep(300_000);
+  await nodes.sleep(70_000);
   assert.equal(directory.world.journal.status().lastObject, lastObject, "an idle node writes no journal");
 
   const producers = ["a", "b"].map(() => kafka.producer());
   await Promise.all(producers.map((producer) => producer.send("orders", { value: "before" })));
+  const commit = (offset: number) => kafka.admin().groups.alterOffsets("billing", [{ ...orders, offset }]);
+  await commit(1);
   bucket.faultOf = () => "unavailable";
+  const committing = commit(2);
+  await nodes.sleep(1000);
+  const shown = await kafka
+    .admin()
+    .groups.offsets("billing", { timeoutMs: 3000 })
+    .catch(() => []);
+  assert(!shown.some(({ offset }) => offset === 2), "an offset that is not stored is not shown");
   const waiting = producers.map((producer, index) => producer.send("orders", { value: `waiting ${index}` }));
   const creation = kafka.admin().topics.create([{ name: "late" }]);
   await nodes.sleep(40_000);
@@ -111,7 +120,7 @@ simulated("while the store is away producers get a retriable error, and stored r
   assert.deepEqual(node.reasonsAgainstReadiness(), []);
   bucket.faultOf = () => undefined;
   assert.deepEqual((await Promise.all(waiting)).map(({ offset }) => offset).sort(), [3, 4]);
-  await creation;
+  await Promise.all([creation, committing]);
   assert.equal((await readAll(kafka, "orders")).size, 5);
 });
 

@@ -14,6 +14,7 @@ import { clusterResource } from "../../authorization/authorizer.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import { defineHandler } from "../handler.ts";
 import { DelayedProduce } from "../records/delayed-produce.ts";
+import { storeLogStartOffsets } from "../records/store-log-start-offsets.ts";
 
 export const restoreRecords = defineHandler({
   name: "RESTORE_RECORDS",
@@ -42,7 +43,9 @@ export const restoreRecords = defineHandler({
       error = await new Promise<number>((resolve) => replication.add(partition, log.logEndOffset, resolve));
       replication.end();
     }
-    if (error === errorCode.NONE && request.logStartOffset >= 0) error = await finish(partition, request);
+    if (error === errorCode.NONE && request.logStartOffset >= 0)
+      error =
+        (await finish(partition, request)) || (await storeLogStartOffsets({ partitions, world }, request.timeoutMs));
     exchange.respond({ errorCode: error });
   },
 });

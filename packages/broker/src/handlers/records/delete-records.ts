@@ -5,7 +5,7 @@
  * 2: flexible. Refused for internal topics and topics whose only policy is compaction; those without any policy are
  * allowed. Records below the start offset are no longer served; segments that lie completely below it are deleted.
  */
-import type { Clock, DirectoryJournal } from "@samsa/env";
+import type { Clock } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { type DeleteRecordsRequest, deleteRecordsRequest } from "@samsa/protocol/messages/delete-records-request";
 import { deleteRecordsResponse } from "@samsa/protocol/messages/delete-records-response";
@@ -15,6 +15,7 @@ import { isInternalTopic } from "../../topics/internal-topics.ts";
 import { missingPartitionError } from "../../topics/missing-partition.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
+import { storeLogStartOffsets } from "./store-log-start-offsets.ts";
 
 const highWatermarkOffset = -1;
 const unknownLowWatermark = -1;
@@ -67,20 +68,16 @@ async function deleteBefore(
   if (typeof requested !== "number" || requested < 0 || requested > log.highWatermark) {
     return failed(partitionIndex, errorCode.OFFSET_OUT_OF_RANGE);
   }
-  const { clock, journal } = services.world;
   try {
     await log.incrementLogStartOffset(requested);
-    // Otherwise the start offset reaches a file only once a minute, and a diskless node has no replica that knows it.
-    if (journal !== undefined)
-      for (const each of services.partitions.store.directories) await each.context.checkpointLogStartOffsets();
   } catch {
     // The log has failed and logged the reason.
     return failed(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
   }
-  const journalError = journal === undefined ? errorCode.NONE : await changesStored(clock, journal, timeoutMs);
+  const journalError = await storeLogStartOffsets(services, timeoutMs);
   if (journalError !== errorCode.NONE) return failed(partitionIndex, journalError);
   if (partition.lowWatermark < requested) {
-    const error = await replicasBegin(clock, { partition, offset: requested, timeoutMs });
+    const error = await replicasBegin(services.world.clock, { partition, offset: requested, timeoutMs });
     if (error !== errorCode.NONE) return failed(partitionIndex, error);
   }
   return { partitionIndex, lowWatermark: partition.lowWatermark, errorCode: errorCode.NONE };
@@ -99,17 +96,6 @@ function replicasBegin(
     const wait = partition.whenAllBeginAt(offset, (error) => {
       timer.cancel();
       resolve(error);
-    });
-  });
-}
-
-/** Resolves with an error code if the store does not have all earlier changes in time. */
-function changesStored(clock: Clock, journal: DirectoryJournal, timeoutMs: number): Promise<number> {
-  return new Promise((resolve) => {
-    const timer = clock.setTimer(Math.max(0, timeoutMs), () => resolve(errorCode.REQUEST_TIMED_OUT));
-    journal.whenStored((error) => {
-      timer.cancel();
-      resolve(error === undefined ? errorCode.NONE : errorCode.NOT_LEADER_OR_FOLLOWER);
     });
   });
 }
