@@ -120,7 +120,8 @@ async function readAll(kafka: Kafka, topic: string): Promise<Map<number, string>
 async function orphans(location: string, environment: Record<string, string | undefined>): Promise<string[]> {
   const { open, prefix } = locateStore(location, { environment });
   const store = open(createRealWorld({ logger: silentLogger }));
-  const all = (await Array.fromAsync(store.list(prefix))).map(({ key }) => key.slice(prefix.length));
+  const all: string[] = [];
+  for await (const { key } of store.list(prefix)) all.push(key.slice(prefix.length));
   const headerOf = async (key: string) => {
     const bytes = await store.get(prefix + key);
     return JSON.parse(bytes.toString("utf8", 10, 10 + bytes.readUInt32BE(6)));
