@@ -4,9 +4,7 @@ import { connect } from "node:net";
 import { after, before, test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { type RunningNode, startNode } from "samsa";
-import type { CustomAssignor, CustomLogin, GroupJoin, KafkaOptions } from "./index.ts";
-import { Kafka } from "./kafka.ts";
-import { text } from "./values/value-type.ts";
+import { type CustomAssignor, type CustomLogin, type GroupJoin, Kafka, type KafkaOptions, text } from "./index.ts";
 
 let node: RunningNode;
 let kafka: Kafka;

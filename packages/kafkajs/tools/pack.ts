@@ -93,7 +93,7 @@ packStaged(published, process.argv[2] ?? ".", (staged) => {
   for (const [path, code] of Object.entries(entries)) write(`${inner}/${path}`, `"use strict";\n${code}`);
   buildSync({
     ...bundling,
-    stdin: { contents: 'export * from "./index.ts"; export { factories } from "./kafka.ts";', resolveDir: sources },
+    entryPoints: [join(sources, "packed.ts")],
     outfile: join(staged, inner, "core.js"),
     format: "cjs",
     target: "node22",

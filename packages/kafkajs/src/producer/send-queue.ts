@@ -74,7 +74,7 @@ export class SendQueue {
       if (!this.#isKnown(topic, messages)) waits.push(this.#lookUp(topic));
     }
     if (waits.length === 0) return this.#enqueue(byTopic, settings);
-    // Even a send that fails keeps its place until those before it are through, because later ones wait only for it.
+    // Even a send that fails waits for those before it, because later ones wait only for it.
     const entering = Promise.allSettled(waits).then((outcomes) => {
       for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
       return { results: this.#enqueue(byTopic, settings) };
