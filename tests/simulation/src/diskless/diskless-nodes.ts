@@ -9,6 +9,7 @@ import { createSimulation, SimulatedBucket, type Simulation } from "@samsa/env/s
 export const hosts = ["one", "two"] as const;
 type Host = (typeof hosts)[number];
 
+const clusterId = "disklessdisklessdiskle";
 const settings = {
   "remote.log.storage.system.enable": "true",
   "remote.log.manager.task.interval.ms": "500",
@@ -55,6 +56,15 @@ export class DisklessNodes {
     this.simulation.restart(host);
   }
 
+  /** Starts an ordinary broker whose controller is the node on the first host. */
+  async startOtherBroker(): Promise<void> {
+    const world = this.simulation.world("other");
+    const voters = [{ nodeId: 1, host: hosts[0], port: controllerPort }];
+    const config = simulatedNodeConfig({ nodeId: 2, host: "other", roles: ["broker"], voters });
+    await formatSimulatedNode(world, config, { clusterId });
+    await (await createNode(world, config)).start();
+  }
+
   async start(host: Host): Promise<RunningDisklessNode> {
     const own = this.simulation.world(host);
     const directory = await openDisklessDirectory(own, {
@@ -70,7 +80,7 @@ export class DisklessNodes {
       remoteStorage: { open: () => directory.store, prefix: "", topic: { partitions: 1 } },
     };
     if ((await world.files.status("/data/meta.properties")) === undefined)
-      await formatSimulatedNode(world, config, { clusterId: "disklessdisklessdiskle" });
+      await formatSimulatedNode(world, config, { clusterId });
     const node = await createNode(world, config);
     await node.start();
     return { host, node, directory };

@@ -124,6 +124,11 @@ simulated("while the store is away producers get a retriable error, and stored r
   assert.equal((await readAll(kafka, "orders")).size, 5);
 });
 
+simulated("another broker cannot register with a diskless node", async (nodes) => {
+  await nodes.start("one");
+  await assert.rejects(nodes.startOtherBroker(), /rejected the registration of broker 2/);
+});
+
 /** What clients have been told and shown. */
 class Clients {
   readonly told = new Map(["orders", "loose", "stock"].map((topic) => [topic, new Map<number, string>()]));
