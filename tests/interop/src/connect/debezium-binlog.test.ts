@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { BinlogServer, flavor } from "./binlog-server.ts";
-import { statusMatches } from "./conditions.ts";
+import { statusMatches, statusOf } from "./conditions.ts";
 import { comparable, readTopic } from "./debezium-records.ts";
 import { openConnectFixture } from "./workers.ts";
 
@@ -86,7 +86,7 @@ test(`the source ${flavor} and Debezium resume from each other's offsets`, { tim
   const sql = await server.connect();
   context.after(() => sql.destroy());
   await sql.query(`DROP DATABASE IF EXISTS shop; CREATE DATABASE shop; USE shop;
-    CREATE TABLE counted (id int PRIMARY KEY, v int DEFAULT 0)`);
+    CREATE TABLE counted (id int PRIMARY KEY, v int DEFAULT 0); CREATE TABLE blocker (id int)`);
   const expected: string[] = [];
   let rows = 0;
   /** Returns the statement, whose rows are expected from now on. */
@@ -120,7 +120,7 @@ test(`the source ${flavor} and Debezium resume from each other's offsets`, { tim
     await worker.ask("PUT", "/connectors/moved/config", { ...config, ...own });
     await worker.ask("PUT", "/connectors/moved/resume");
     await insert();
-    await check();
+    await check().catch(async (error) => assert.fail(`${error}\n${await statusOf(worker, "moved")}`));
     await insert();
     await check();
     if (turn === 0) {
@@ -130,8 +130,7 @@ test(`the source ${flavor} and Debezium resume from each other's offsets`, { tim
     }
     // MariaDB's offsets within a transaction are only Samsa's.
     if (turn === 1 && flavor === "mysql") {
-      await sql.query(`CREATE TABLE blocker (id int);
-        BEGIN; ${insertion()} ${insertion()} INSERT INTO blocker VALUES (1); ${insertion()} COMMIT`);
+      await sql.query(`BEGIN; ${insertion()} ${insertion()} INSERT INTO blocker VALUES (1); ${insertion()} COMMIT`);
       await statusMatches(worker, "moved", /^FAILED.*lack the key column/);
       await check(expected.length - 2);
     }
