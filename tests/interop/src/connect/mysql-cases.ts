@@ -34,6 +34,29 @@ export const mysqlCases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
   },
 
+  async "changes continue while an open transaction keeps a requested snapshot from its lock"(services) {
+    const user = `CREATE USER locker@localhost;
+      GRANT SELECT, LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO locker@localhost`;
+    const shop = await Shop.create(services, "busy", keyed("t", 1) + keyed("other", 1) + user);
+    await shop.add({ url: services.server.url("busy").replace("root", "locker") });
+    const [changes, others] = await Promise.all([shop.follow("t"), shop.follow("other")]);
+    const writer = await services.server.connect("busy");
+    services.context.after(() => writer.destroy());
+    await writer.query("BEGIN; INSERT INTO t VALUES (2)");
+    await shop.request("POST", "snapshots", { table: "busy.t" });
+    const waiting = "SELECT 1 FROM information_schema.PROCESSLIST WHERE INFO LIKE 'LOCK TABLES%'";
+    await eventuallyEquals(async () => (await shop.sql.query<RowDataPacket[]>(waiting))[0].length, 1);
+    await shop.sql.query("INSERT INTO other VALUES (2)");
+    await eventuallyEquals(others, ["r(id)1", "c(id)2"]);
+    await writer.query("COMMIT");
+    const afterTruncate = () =>
+      changes()
+        .slice(changes().indexOf("t()"))
+        .map((change) => change.slice(1))
+        .sort();
+    await eventuallyEquals(afterTruncate, ["()", "(id)1", "(id)2"]);
+  },
+
   async "generated keys, functional indexes, tagged GTIDs and CREATE TABLE with SELECT are read"(services) {
     const table = `SET sql_generate_invisible_primary_key = ON, binlog_rows_query_log_events = ON;
       CREATE TABLE t (id int, j json, KEY ((id + 1)), KEY ((CAST(j->'$.a' AS UNSIGNED ARRAY)))); INSERT INTO t VALUES (1, '{"a": [1]}')`;

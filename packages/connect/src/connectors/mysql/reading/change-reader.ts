@@ -23,6 +23,7 @@ import type { SnapshotStart } from "./snapshot-start.ts";
 /** While no table that is read changes, the position is committed so often, so that it does not become too old. */
 const idleCommitMs = 10_000;
 const requestPollMs = 500;
+const postponeMs = 10_000;
 /** So many transactions are read between two batches of a snapshot. */
 const waitingStepsMax = 2000;
 
@@ -42,6 +43,9 @@ export class ChangeReader {
   /** Null for tables that are not read. */
   readonly #shapes = new WeakMap<BinlogTable, TableMapping | null>();
   readonly #created = new Set<string>();
+  /** Names in statements that have dropped or renamed tables, until `untilCatalogIsCurrent`. */
+  readonly #renamed = new Map<string, TableName>();
+  #postponed: { readonly requests: readonly SnapshotRequest[]; readonly dueMs: number } | undefined;
   #yieldedMs: number;
   #yielded: BinlogPosition | undefined;
 
@@ -61,10 +65,27 @@ export class ChangeReader {
       if (context.clock.monotonicMs() - polledMs < requestPollMs) continue;
       polledMs = context.clock.monotonicMs();
       requests = context.takeSnapshotRequests?.() ?? [];
+      if (this.#postponed !== undefined && polledMs >= this.#postponed.dueMs) {
+        requests = [...this.#postponed.requests, ...requests];
+        this.#postponed = undefined;
+      }
       if (requests.length > 0) break;
     }
     yield this.#reading.batch();
     return requests;
+  }
+
+  /** `follow` returns the request again later. */
+  postpone(request: SnapshotRequest): void {
+    const others = this.#postponed?.requests.filter(({ table }) => table !== request.table) ?? [];
+    this.#postponed = { requests: [...others, request], dueMs: this.#reading.context.clock.monotonicMs() + postponeMs };
+  }
+
+  /** MySQL's binlog has a statement before its catalog has the result. A query of a table waits for that commit. */
+  async untilCatalogIsCurrent(): Promise<void> {
+    const { database } = this.#reading;
+    if (database.flavor === "mysql") for (const table of this.#renamed.values()) await database.access(table);
+    this.#renamed.clear();
   }
 
   /** Writes the transactions that have arrived, and does not wait for more. */
@@ -150,6 +171,8 @@ export class ChangeReader {
     const shape = this.#reading.isRead(table) ? await layoutOfBinlogTable(this.#reading, table) : null;
     this.#shapes.set(table, shape);
     if (shape === null) return null;
+    // Such as a table whose GRANT had not taken effect when the tables were listed.
+    if (!this.#reading.tables.has(fullName(table))) this.haveTablesChanged = true;
     if (!this.#isInSnapshot(shape)) this.#reading.noteKey(shape);
     yield* this.#reading.storeTables();
     return shape;
@@ -241,6 +264,7 @@ export class ChangeReader {
     this.#writes.clear();
     for (const [name, table] of new Map(this.#readAmong(tables).map((each) => [fullName(each), each]))) {
       this.haveTablesChanged = true;
+      this.#renamed.set(name, table);
       if (!replaced.has(name)) this.#reportDropped(name);
       else if (this.#hasRows(name)) await this.#replace(table, at);
     }

@@ -156,6 +156,7 @@ async function* updateTables(
   transactions: CommittedTransactions,
 ): SourceBatches<boolean> {
   changes.haveTablesChanged = false;
+  await changes.untilCatalogIsCurrent();
   const tables = await listTables(reading);
   yield* addTables(reading, tables);
   const current = new Set(tables.map(fullName));

@@ -14,7 +14,7 @@ import { mappingOfTable } from "../records/table-shape.ts";
 import type { ChangeReader } from "./change-reader.ts";
 import type { SourceBatches, SourceRun } from "./reading.ts";
 import { reportDoubledRows, snapshotOrigin } from "./snapshot.ts";
-import { beginLaterSnapshot } from "./snapshot-start.ts";
+import { beginLaterSnapshot, SnapshotLockTimeout, type SnapshotStart } from "./snapshot-start.ts";
 
 /** With more changed keys than this, changes wait until the rows are written. */
 const changedKeysMax = 500_000;
@@ -31,7 +31,16 @@ export async function* writeRequestedSnapshot(
   const table = (await readTables(reading.database)).find((each) => fullName(each) === name && reading.isRead(each));
   // The run's own connection reads the catalog for the changes.
   await using database = await Database.open(reading.database.address, reading.database.flavor);
-  const start = table && (await beginLaterSnapshot(reading, database, async () => [table]));
+  let start: SnapshotStart | undefined;
+  try {
+    start = table && (await beginLaterSnapshot(reading, database, async () => [table]));
+  } catch (error) {
+    if (!SnapshotLockTimeout.is(error)) throw error;
+    context.logger.warn(
+      `The requested snapshot of ${name} is postponed, because other sessions have kept it from its lock.`,
+    );
+    return changes.postpone(request);
+  }
   if (table === undefined || start === undefined || (await database.access(table)) !== "readable") {
     status.addDifference(droppedRequestMessage(name));
     return yield request.completion;

@@ -20,6 +20,7 @@ export interface SnapshotStart extends BinlogPosition {
 /** Lists the tables whose rows will be read. */
 type TableLister = () => Promise<readonly TableName[]>;
 
+const globalLock = "FLUSH TABLES WITH READ LOCK";
 /** Writers wait while a lock is requested. */
 const lockWaitSeconds = 2;
 /** A transaction is in the binlog before snapshots have it. Without a lock and GTIDs, nothing shows when they do. */
@@ -29,11 +30,21 @@ const attemptsMax = 50;
 const deniedCodes: ReadonlySet<unknown> = new Set([1044, 1045, 1142, 1227]);
 const [lockTimeout, deadlock] = [1205, 1213];
 
-/** Without `tables`, only the position is needed. */
+/** Other sessions have kept the snapshot from its lock. */
+export class SnapshotLockTimeout extends Error {
+  override readonly name = "SnapshotLockTimeout";
+
+  static is(error: unknown): boolean {
+    return (error as { readonly name?: unknown } | undefined)?.name === "SnapshotLockTimeout";
+  }
+}
+
+/** Without `tables`, only the position is needed. `isFilePosition`: the reader uses no GTIDs, even if the server has some. */
 export async function beginSnapshot(
   context: MysqlSourceContext,
   database: Database,
   tables: TableLister | undefined,
+  isFilePosition = false,
 ): Promise<SnapshotStart> {
   if (database.flavor === "mariadb") return beginOnMariadb(database);
   if (tables === undefined) return { ...(await database.binlogEnd()), isExact: true };
@@ -41,8 +52,9 @@ export async function beginSnapshot(
   const locked = mayLock ? await beginWithLock(database, tables) : undefined;
   if (typeof locked === "object") return locked;
   const at = await database.binlogEnd();
-  if (at.gtids === "") {
-    if (locked === "busy") throw new Error(`The snapshot has not got its lock within ${lockWaitSeconds} s.`);
+  if (at.gtids === "" || isFilePosition) {
+    if (locked === "busy")
+      throw new SnapshotLockTimeout(`The snapshot has not got its lock within ${lockWaitSeconds} s.`);
     if (locked === "denied") throw new ConfigurationRefused(await database.missingLockMessage());
     context.logger.warn(`Without GTIDs and locks, a snapshot misses a commit that takes more than ${commitWaitMs} ms.`);
     await context.sleep(commitWaitMs);
@@ -58,7 +70,7 @@ export async function beginLaterSnapshot(
   tables: TableLister | undefined,
 ): Promise<SnapshotStart> {
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
-    const at = await beginSnapshot(context, database, tables);
+    const at = await beginSnapshot(context, database, tables, position.gtids === "");
     if (!hasMoreGtids(position.gtids, at.gtids) && !(position.rows > 0 && isSamePosition(position, at))) return at;
     await context.sleep(pollMs);
   }
@@ -80,24 +92,31 @@ async function beginOnMariadb(database: Database): Promise<SnapshotStart> {
   return { file, pos, gtids: String(gtid?.gtids ?? ""), isExact: true };
 }
 
-/** Hosted servers refuse the global lock, but allow those of tables. */
+/**
+ * Hosted servers refuse the global lock, and it waits for long queries. The locks of several tables can deadlock with
+ * writers, so they come second.
+ */
 async function beginWithLock(database: Database, tables: TableLister): Promise<SnapshotStart | "busy" | "denied"> {
   // Its end releases the lock. START TRANSACTION would release the locks of its own session too early.
   await using locker = await Database.open(database.address, database.flavor);
   await locker.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
-  let outcome = await lock(locker, "FLUSH TABLES WITH READ LOCK");
-  if (outcome !== "locked") {
-    const listed = await tables();
-    const locks = listed.map((table) => `${qualified(table)} READ`).join(", ");
-    const ofTables = locks === "" ? "locked" : await lock(locker, `LOCK TABLES ${locks}`);
-    if (ofTables !== "denied") outcome = ofTables;
-    if (outcome === "locked" && (await tables()).map(fullName).join() !== listed.map(fullName).join()) return "busy";
+  const listed = await tables();
+  const ofTables =
+    listed.length === 0 ? [] : [`LOCK TABLES ${listed.map((table) => `${qualified(table)} READ`).join(", ")}`];
+  const statements = listed.length === 1 ? [...ofTables, globalLock] : [globalLock, ...ofTables];
+  let outcome: "locked" | "busy" | "denied" = listed.length === 0 ? "locked" : "denied";
+  for (const statement of statements) {
+    if (outcome === "locked") break;
+    const result = await lock(locker, statement);
+    if (result !== "denied") outcome = result;
   }
   if (outcome !== "locked") return outcome;
   const at = await database.binlogEnd();
   await beginTransaction(database);
   // This fails if the lock was lost with its connection.
   await locker.query("UNLOCK TABLES");
+  // A new table may not be locked.
+  if ((await tables()).map(fullName).join() !== listed.map(fullName).join()) return "busy";
   return { ...at, isExact: true };
 }
 
