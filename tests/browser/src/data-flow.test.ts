@@ -1,8 +1,9 @@
-/** The data flow of any Kafka cluster: groups, a streams application, and 2,000 topics. */
+/** The data flow of any Kafka cluster: groups, a streams application, and 2,000 topics. And its health. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { Builder, run } from "@samsa/streams";
+import { checkAccess } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { kafka, bootstrap, openPage } = await openConsole();
@@ -35,6 +36,18 @@ test("a streams application is between its topics, without its changelog, and a 
   await page.getByRole("link", { name: "Show the flow" }).click();
   await page.getByText("With everything upstream and downstream.").waitFor();
   assert.deepEqual(await page.locator(".flow-name").allTextContents(), ["words", "<b>/ 100%"]);
+  await page.close();
+});
+
+test("the overview shows a finding of samsa health with its command", async () => {
+  const throttle = { "leader.replication.throttled.rate": "1000" };
+  const [broker] = (await admin.cluster.describe()).brokers;
+  await admin.configs.alter([{ type: "broker", name: String(broker?.id), set: throttle }]);
+  const page = await openPage("/");
+  const finding = page.getByRole("list", { name: "Findings" }).getByRole("listitem").filter({ hasText: "throttle" });
+  await finding.locator("summary").click();
+  await finding.getByText(new RegExp(`^samsa .* --bootstrap-server ${bootstrap}$`)).waitFor();
+  await checkAccess(page);
   await page.close();
 });
 

@@ -21,6 +21,11 @@ test("the lineage of a node has everything upstream and downstream, also in cycl
   assert.deepEqual(idsOf(["c"], 10), ["abcde", 5, 5]);
   assert.deepEqual(idsOf(["c"], 3), ["bcd", 2, 5]);
   assert.deepEqual(idsOf(["c", "b"], 10), ["abcdex", 6, 6]);
+  const hub = graphOf(`${Array.from("abcdefghijklmnopqrst", (id) => `${id}H`).join(" ")} yZ`);
+  assert(
+    lineageOf(hub, ["H", "Z"], 16).nodes.some(({ id }) => id === "Z"),
+    "a large lineage leaves room for the next seed",
+  );
 });
 
 test("an edge's rate covers the last minute, and is unknown for a new or reset counter", () => {

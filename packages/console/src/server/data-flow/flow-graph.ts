@@ -55,7 +55,8 @@ export function lineageOf({ nodes, edges }: FlowGraph, seeds: readonly string[],
     { edgesOf: Map.groupBy(edges, ({ to }) => to), end: "from", visited: new Set<string>() },
     { edgesOf: Map.groupBy(edges, ({ from }) => from), end: "to", visited: new Set<string>() },
   ] as const;
-  const reached = new Set<string>();
+  // One seed with thousands of neighbours must not displace the next ones, which may be failures.
+  const reached = new Set(seeds.slice(0, nodesMax / 8));
   for (const seed of seeds) {
     const queue = directions.map((direction) => ({ id: seed, direction }));
     for (const { id, direction } of queue) {

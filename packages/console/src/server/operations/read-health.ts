@@ -1,8 +1,7 @@
 /** The findings of `samsa health`, the servers beside the brokers, and the moves of the balancer. */
-import { type Admin, KafkaError } from "@samsa/client";
-import { type ClusterState, checkHealth, readClusterState, type ServerWorkloads } from "@samsa/health";
-import { balancerBatchKey, isMoveInProgress, parseBalancerBatch } from "@samsa/metadata/balancing";
+import { checkHealth, readClusterState, type ServerWorkloads } from "@samsa/health";
 import { Type } from "typebox";
+import { balancerMoves } from "../cluster/balancer-moves.ts";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf, statusOf } from "../failure.ts";
 import { operation } from "../operation.ts";
@@ -36,21 +35,4 @@ async function readWorkloads(context: ConsoleContext): Promise<ServerWorkloads> 
   const failed = (queries ?? []).filter(({ state }) => state === "ERROR");
   const failedQueries = failed.map(({ id, failure }) => ({ id, reason: failure ?? "" }));
   return { failedQueries, tables: tables ?? [], failedRequests };
-}
-
-/** Only those of topics that the user may see. */
-async function balancerMoves(admin: Admin, { reassignments = [], partitions }: ClusterState) {
-  if (reassignments.length === 0) return [];
-  const [cluster] = await admin.configs
-    .describe([{ type: "broker", name: "" }])
-    .catch((error: unknown) => (KafkaError.is(error) ? [] : Promise.reject(error)));
-  const { moves } = parseBalancerBatch(cluster?.configs?.find(({ name }) => name === balancerBatchKey)?.value);
-  return moves.filter((move) => {
-    const isSame = ({ topic, partition }: (typeof reassignments)[number] | (typeof partitions)[number]) =>
-      topic === move.topic && partition === move.partition;
-    const running = reassignments.find(isSame);
-    return (
-      running !== undefined && partitions.some(isSame) && isMoveInProgress(move, running.replicas, running.removing)
-    );
-  });
 }

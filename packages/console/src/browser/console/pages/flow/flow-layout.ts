@@ -10,6 +10,7 @@ interface Point {
 }
 
 export interface FlowLayout {
+  readonly isVertical: boolean;
   readonly width: number;
   readonly height: number;
   /** The centres, by id. */
@@ -42,7 +43,7 @@ export function layoutFlow(
   const centreOf = ({ x = 0, y = 0 }: { readonly x?: number; readonly y?: number }): Point => ({ x, y });
   const { width = 0, height = 0 } = graph.graph();
   return {
-    ...{ width, height },
+    ...{ isVertical, width, height },
     nodes: new Map(ids.map((id) => [id, centreOf(graph.node(numberOf(id)))])),
     edges: new Map(
       edges.map(([from, to]) => {

@@ -7,7 +7,7 @@ import { flowKinds, flowNodePath, ProblemMark } from "../../parts/flow-nodes.tsx
 import { edgeKey, layoutFlow, nodeSize } from "./flow-layout.ts";
 
 /** A picture that is wider than this allows scrolls, because smaller texts are not legible. */
-const zoomMin = 0.8;
+const zoomMin = 0.75;
 const narrow = matchMedia("(max-width: 52rem)");
 
 function onResize(listener: () => void): () => void {
@@ -21,16 +21,19 @@ interface FlowPictureProps extends FlowGraph {
 }
 
 export function FlowPicture({ nodes, edges, matches }: FlowPictureProps) {
-  const isVertical = useSyncExternalStore(onResize, () => narrow.matches);
+  const isNarrow = useSyncExternalStore(onResize, () => narrow.matches);
   // Nothing moves when only the numbers or the states change.
   const shape = JSON.stringify([nodes.map(({ id }) => id).sort(), edges.map(({ from, to }) => [from, to]).sort()]);
-  const layout = useMemo(
-    () => layoutFlow(...(JSON.parse(shape) as [string[], [string, string][]]), isVertical),
-    [shape, isVertical],
-  );
+  const layout = useMemo(() => {
+    const graph = JSON.parse(shape) as [string[], [string, string][]];
+    const horizontal = layoutFlow(...graph, false);
+    // On a phone a chain runs downwards. Many short ones side by side would be wider that way.
+    const vertical = isNarrow ? layoutFlow(...graph, true) : horizontal;
+    return vertical.width < horizontal.width ? vertical : horizontal;
+  }, [shape, isNarrow]);
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const isFailed = ({ from, to }: FlowEdge) => [from, to].some((id) => byId.get(id)?.problem?.severity === "failure");
-  const [along, across] = isVertical ? (["y", "x"] as const) : (["x", "y"] as const);
+  const [along, across] = layout.isVertical ? (["y", "x"] as const) : (["x", "y"] as const);
   // The Tab key follows the flow.
   const placed = nodes
     .map((node) => ({ node, x: 0, y: 0, ...layout.nodes.get(node.id) }))

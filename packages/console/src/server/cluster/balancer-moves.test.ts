@@ -1,0 +1,22 @@
+/** Which moves of the balancer the overview shows. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Admin } from "@samsa/client";
+import { balancerBatchKey } from "@samsa/metadata/balancing";
+import { balancerMoves } from "./balancer-moves.ts";
+
+test("the balancer's moves are shown unless they have ended, were replaced, or are of hidden topics", async () => {
+  const topics = ["moving", "ended", "replaced", "hidden"];
+  const moves = topics.map((topic) => ({ topic, partition: 0, before: [1], after: [2], reason: "disk-space" }));
+  const configs = [{ name: balancerBatchKey, value: JSON.stringify({ moves, throttles: [] }) }];
+  const admin = { configs: { describe: async () => [{ configs }] } } as unknown as Admin;
+  const to = (topic: string, broker: number) => ({
+    topic,
+    partition: 0,
+    replicas: [broker, 1],
+    adding: [broker],
+    removing: [1],
+  });
+  const reassignments = [to("moving", 2), to("replaced", 3), to("hidden", 2)];
+  assert.deepEqual(await balancerMoves(admin, { reassignments, partitions: moves.slice(0, 3) }), moves.slice(0, 1));
+});
