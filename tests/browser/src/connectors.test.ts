@@ -3,7 +3,10 @@
  * its settings, and the list says which worker runs what.
  */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -18,7 +21,7 @@ const inbox = join(directory, "inbox");
 mkdirSync(inbox);
 const [port = 0, otherPort = 0] = await freePorts(2);
 const url = `http://127.0.0.1:${port}`;
-const { bootstrap, openPage } = await openConsole({ options: ["--connect", url] });
+const { kafka, bootstrap, openPage } = await openConsole({ options: ["--connect", url] });
 
 async function startWorker(at: number): Promise<void> {
   const options = ["--port", String(at), "--bootstrap-server", bootstrap, "--files", inbox];
@@ -99,6 +102,8 @@ test("a connector's settings are edited with the same form, and its password is 
     "key.format": "a",
   };
   await add("cache", config);
+  // The worker adds defaults to a new connector.
+  const added = (await (await fetch(`${url}/connectors/cache/config`)).json()) as object;
   const page = await openPage("/connectors");
   await page.getByRole("link", { name: "Settings of cache" }).click();
   const prefix = page.getByRole("textbox", { name: "key.format" });
@@ -110,8 +115,24 @@ test("a connector's settings are edited with the same form, and its password is 
   await page.getByRole("row", { name: /^cache/ }).waitFor();
   await page.close();
   const changed = await (await fetch(`${url}/connectors/cache/config`)).json();
-  assert.deepEqual(changed, { ...config, name: "cache", "key.format": "b" });
+  assert.deepEqual(changed, { ...added, ...config, "key.format": "b" });
   await fetch(`${url}/connectors/cache`, { method: "DELETE" });
+});
+
+test("a sink whose records wait for a service that does not respond is not shown as healthy", async () => {
+  await using service = createServer(() => {});
+  await once(service.listen(0, "127.0.0.1"), "listening");
+  await kafka.admin().topics.create([{ name: "calls", partitions: 1 }]);
+  await kafka.producer().send("calls", { value: "{}", timestamp: Date.now() - 20_000 });
+  const { port: servicePort } = service.address() as AddressInfo;
+  await add("calls", { "connector.class": "http", topics: "calls", url: `http://127.0.0.1:${servicePort}` });
+  const page = await openPage("/connectors");
+  await page.getByRole("row", { name: /^calls.*Running, but behind.*http sink.*calls/ }).waitFor();
+  await page.close();
+  const removed = fetch(`${url}/connectors/calls`, { method: "DELETE" });
+  service.closeAllConnections();
+  service.on("request", (_, response) => response.end());
+  await removed;
 });
 
 test("the connector list shows which worker runs each task", async () => {

@@ -43,6 +43,7 @@ test("the overview shows a finding of samsa health with its command", async () =
   const throttle = { "leader.replication.throttled.rate": "1000" };
   const [broker] = (await admin.cluster.describe()).brokers;
   await admin.configs.alter([{ type: "broker", name: String(broker?.id), set: throttle }]);
+  await admin.configs.alter([{ type: "topic", name: "words", set: { "leader.replication.throttled.replicas": "*" } }]);
   const page = await openPage("/");
   const finding = page.getByRole("list", { name: "Findings" }).getByRole("listitem").filter({ hasText: "throttle" });
   await finding.locator("summary").click();
@@ -55,10 +56,13 @@ test("with 2,000 topics the picture is limited, and a search shows only the conn
   const names = Array.from({ length: 2000 }, (_, index) => `topic-${String(index).padStart(4, "0")}`);
   for (let first = 0; first < names.length; first += 250)
     await admin.topics.create(names.slice(first, first + 250).map((name) => ({ name, partitions: 1 })));
-  const offsetsOf = (topics: readonly string[]) => topics.map((topic) => ({ topic, partition: 0, offset: 0 }));
-  await admin.groups.alterOffsets("archive", offsetsOf(names.slice(0, 1500)));
-  for (let index = 0; index < 30; index++)
-    await admin.groups.alterOffsets(`app-${index}`, offsetsOf(names.slice(index * 3, index * 3 + 3)));
+  const commit = async (group: string, topics: readonly string[]) => {
+    const offsets = topics.map((topic) => ({ topic, partition: 0, offset: 0 }));
+    // The broker learns of new topics a moment after their creation.
+    while ((await admin.groups.alterOffsets(group, offsets)).some(({ error }) => error !== undefined));
+  };
+  await commit("archive", names.slice(0, 1500));
+  for (let index = 0; index < 30; index++) await commit(`app-${index}`, names.slice(index * 3, index * 3 + 3));
   const page = await openPage("/flow");
   await page.getByText(/^80 of 1,5\d\d are shown/).waitFor();
   await page.keyboard.press("/");

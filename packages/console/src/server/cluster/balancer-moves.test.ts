@@ -1,15 +1,13 @@
 /** Which moves of the balancer the overview shows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Admin } from "@samsa/client";
 import { balancerBatchKey } from "@samsa/metadata/balancing";
 import { balancerMoves } from "./balancer-moves.ts";
 
-test("the balancer's moves are shown unless they have ended, were replaced, or are of hidden topics", async () => {
+test("the balancer's moves are shown unless they have ended, were replaced, or are of hidden topics", () => {
   const topics = ["moving", "ended", "replaced", "hidden"];
   const moves = topics.map((topic) => ({ topic, partition: 0, before: [1], after: [2], reason: "disk-space" }));
-  const configs = [{ name: balancerBatchKey, value: JSON.stringify({ moves, throttles: [] }) }];
-  const admin = { configs: { describe: async () => [{ configs }] } } as unknown as Admin;
+  const clusterConfigs = new Map([[balancerBatchKey, JSON.stringify({ moves, throttles: [] })]]);
   const to = (topic: string, broker: number) => ({
     topic,
     partition: 0,
@@ -18,5 +16,5 @@ test("the balancer's moves are shown unless they have ended, were replaced, or a
     removing: [1],
   });
   const reassignments = [to("moving", 2), to("replaced", 3), to("hidden", 2)];
-  assert.deepEqual(await balancerMoves(admin, { reassignments, partitions: moves.slice(0, 3) }), moves.slice(0, 1));
+  assert.deepEqual(balancerMoves({ reassignments, clusterConfigs }, moves.slice(0, 3)), moves.slice(0, 1));
 });

@@ -16,7 +16,7 @@ export const readHealth = operation({
     return {
       findings: checkHealth(state, workloads),
       servers: state.brokers.flatMap(({ id: node, servers = [] }) => servers.map((server) => ({ ...server, node }))),
-      moves: await balancerMoves(context.admin, state),
+      moves: balancerMoves(state, state.partitions),
     };
   }),
 });

@@ -35,8 +35,9 @@ type Action = Parameters<ConnectWorker["change"]>[1];
 
 type ExpandedConnector = ListedConnector & { readonly info?: { readonly config?: Config } };
 
-/** Well above the time that sinks collect a batch by default. */
 const stalledMs = 15_000;
+/** These sinks collect records for minutes by design. */
+const batchingSinks = /s3/i;
 
 const requests: Readonly<Record<Action, readonly [method: string, path: string]>> = {
   resume: ["PUT", "/resume"],
@@ -157,16 +158,17 @@ async function editedConfiguration(
 
 function shownConnector(connector: ExpandedConnector, topics: readonly string[], nowMs: number): Shown {
   const { status, progress, info: { config = {} } = {} } = connector;
+  const plugin = config["connector.class"] ?? "";
   const isSink = status.type === "sink";
   const state = worstConnectorState(connector);
   return {
     name: status.name,
     type: status.type,
-    plugin: config["connector.class"] ?? "",
+    plugin,
     topics,
     deadLetterTopic: config["errors.deadletterqueue.topic.name"] || null,
     groupId: isSink ? (config["consumer.override.group.id"] ?? `connect-${status.name}`) : null,
-    isStalled: isSink && state === "RUNNING" && (progress?.behind_ms ?? 0) >= stalledMs,
+    isStalled: isSink && state === "RUNNING" && !batchingSinks.test(plugin) && (progress?.behind_ms ?? 0) >= stalledMs,
     state,
     tasks: status.tasks.length,
     workers: Array.from(workersOf(connector), ([worker, tasks]) => ({ worker, tasks })),
