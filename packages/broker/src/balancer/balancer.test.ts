@@ -1,4 +1,4 @@
-/** What the balancer leaves alone. Its healing and balancing are tested in the simulated year. */
+/** What the balancer leaves alone, and what producers see of its moves. Its healing and balancing are tested in the simulated year. */
 import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
@@ -43,5 +43,57 @@ test("the balancer waits while retention defaults differ, and keeps excluded top
     );
     await kafka.close();
     await cluster.stopAll();
+  });
+});
+
+const enabled = { "samsa.balancer.enable": "true", "samsa.balancer.interval.ms": "200" };
+
+for (const replicas of [[1], [1, 2]])
+  test(`records with acks=1 survive the balancer's move of a leader with the replicas ${replicas}`, () => {
+    const cluster = new TestCluster({ 1: ["broker"], 2: combinedRoles });
+    cluster.simulation.network.conditions.latencyUs = { min: 2000, max: 3000 };
+    const world = cluster.simulation.world("client");
+    const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });
+    const { topics, configs } = kafka.admin();
+    return cluster.settle(async () => {
+      await cluster.start();
+      await topics.create([{ name: "t", assignments: [replicas, replicas] }]);
+      const states = () => [...(cluster.imageOf(1).topics.topic("t")?.partitions.values() ?? [])];
+      await configs.alter([{ type: "broker", name: "", set: enabled }]);
+      const producer = kafka.producer({ acks: 1, idempotent: false, lingerMs: 0 });
+      await producer.send("t", { value: "first", partition: 0 });
+      await cluster.until(() => states().some((each) => each.replicas[0] === 2));
+      const sent: Promise<unknown>[] = [];
+      while (states().every(({ leader }) => leader === 1)) {
+        for (const partition of [0, 1]) sent.push(producer.send("t", { value: `${sent.length}`, partition }));
+        await sleep(world.clock, 2);
+      }
+      await Promise.all(sent);
+      await Promise.all([0, 1].map((partition) => producer.send("t", { value: "end", partition })));
+      const stored = new Set<string>();
+      let ends = 0;
+      for await (const { value } of kafka.consumer({ topics: "t", from: "earliest" })) {
+        if (`${value}` !== "end") stored.add(`${value}`);
+        else if (++ends === 2) break;
+      }
+      assert.strictEqual(stored.size, sent.length + 1);
+      await kafka.close();
+      await cluster.stopAll();
+    });
+  });
+
+test("a partition with fewer replicas than min.insync.replicas accepts records while it moves", () => {
+  const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"] });
+  const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
+  const { topics, partitions } = kafka.admin();
+  return cluster.settle(async () => {
+    await cluster.start();
+    await topics.create([{ name: "t", assignments: [[1]], configs: { "min.insync.replicas": "2" } }]);
+    cluster.losePower(2);
+    await partitions.reassign([{ topic: "t", partition: 0, replicas: [2] }]);
+    await cluster.until(() => cluster.imageOf(1).topics.topic("t")?.partitions.get(0)?.replicas.length === 2);
+    assert.strictEqual((await kafka.producer().send("t", { value: "a" })).offset, 0);
+    await kafka.close();
+    cluster.kill(1);
   });
 });

@@ -27,6 +27,7 @@ import { configResourceType } from "@samsa/protocol";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
+import { isTableTopic } from "../topics/table-topic-registry.ts";
 import { BatchRequests, type Reassignment } from "./batch-requests.ts";
 import { differingRetentionKey, hasBalancer, reportOf } from "./broker-reports.ts";
 import { PartitionHistory } from "./partition-history.ts";
@@ -49,6 +50,7 @@ export interface BalancerOptions {
 export class Balancer {
   readonly #world: World;
   readonly #nodeId: number;
+  readonly #config: NodeConfig;
   readonly #image: () => MetadataImage;
   readonly #brokers: InterBrokerClient;
   readonly #requests: BatchRequests;
@@ -70,6 +72,7 @@ export class Balancer {
   constructor(world: World, { config, controller, security, image }: BalancerOptions) {
     this.#world = { ...world, logger: world.logger.child("Balancer") };
     this.#nodeId = config.nodeId;
+    this.#config = config;
     this.#image = image;
     this.#brokers = new InterBrokerClient(world, config, { subject: "balancer", image, security });
     this.#requests = new BatchRequests(controller, image);
@@ -159,6 +162,7 @@ export class Balancer {
     const { excludedTopics } = this.#settings;
     return [...topics.byName.values()].flatMap(({ name: topic, partitions }) => {
       const overrides = configurations.properties(configResourceType.topic, topic);
+      const isTable = isTableTopic(topic, overrides, this.#config);
       const isExcluded = excludedTopics.includes(topic) || (overrides.get(unfinishedRestoreKey) ?? "") !== "";
       return Array.from(partitions, ([partition, { replicas, isr, leader, addingReplicas, removingReplicas }]) => {
         const isMoving =
@@ -166,6 +170,7 @@ export class Balancer {
         return {
           ...{ topic, partition, replicas, inSyncReplicas: isr, hasLeader: leader !== noLeader },
           isTiered: isTiered(overrides),
+          isTable,
           mobility: isExcluded || isMoving ? ("fixed" as const) : ("movable" as const),
         };
       });

@@ -20,10 +20,18 @@ import type { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
 const configsApi = { request: describeConfigsRequest, response: describeConfigsResponse };
 const logDirsApi = { request: describeLogDirsRequest, response: describeLogDirsResponse };
 const remoteStorageKey = "remote.log.storage.system.enable";
-const retentionKeys = ["retention.ms", "retention.bytes", "cleanup.policy"];
+const tablesLocationKey = "samsa.tables.location";
+const offsetsRetentionKey = "offsets.retention.minutes";
+const retentionKeys = [
+  "retention.ms",
+  "retention.bytes",
+  "cleanup.policy",
+  "min.compaction.lag.ms",
+  "delete.retention.ms",
+];
 /** What brokers have reported about themselves. It changes only with a restart, which replaces the registration. */
 const withBalancer = new WeakSet<BrokerRegistration>();
-const withRemoteStorage = new WeakMap<BrokerRegistration, boolean>();
+const abilities = new WeakMap<BrokerRegistration, Pick<BrokerReport, "hasRemoteStorage" | "writesTables">>();
 
 /**
  * Apache Kafka and older releases of Samsa hide the values of the balancer's settings. Rejects with `KafkaError` if
@@ -41,10 +49,9 @@ export async function reportOf(brokers: InterBrokerClient, broker: BrokerRegistr
   const offline = { id, rack, machine: machineOf(broker.endPoints), hasRemoteStorage: false, directories: undefined };
   if (broker.fenced || broker.inControlledShutdown) return offline;
   try {
-    const hasRemoteStorage =
-      withRemoteStorage.get(broker) ?? (await describeConfigs(brokers, id, [remoteStorageKey]))[0]?.value === "true";
-    withRemoteStorage.set(broker, hasRemoteStorage);
-    return { ...offline, hasRemoteStorage, directories: await describeLogDirs(brokers, id) };
+    const known = abilities.get(broker) ?? (await abilitiesOf(brokers, id));
+    abilities.set(broker, known);
+    return { ...offline, ...known, directories: await describeLogDirs(brokers, id) };
   } catch (error) {
     // Missing permissions must be reported, because no later round would succeed.
     if (KafkaError.is(error)) return offline;
@@ -52,13 +59,24 @@ export async function reportOf(brokers: InterBrokerClient, broker: BrokerRegistr
   }
 }
 
-/** Returns a setting that decides which records are deleted, and whose default differs between the brokers. */
+async function abilitiesOf(brokers: InterBrokerClient, id: number) {
+  const configs = await describeConfigs(brokers, id, [remoteStorageKey, tablesLocationKey]);
+  return {
+    hasRemoteStorage: configs.some(({ name, value }) => name === remoteStorageKey && value === "true"),
+    // The value may be hidden.
+    writesTables: configs.some(({ name }) => name === tablesLocationKey),
+  };
+}
+
+/** Returns a setting that decides which records or offsets are deleted, and whose default differs between the brokers. */
 export async function differingRetentionKey(
   brokers: InterBrokerClient,
   ids: readonly number[],
 ): Promise<string | undefined> {
   const defaults = await Promise.all(ids.map((id) => requestTopicDefaults(brokers, id)));
-  return retentionKeys.find((key) => new Set(defaults.map((each) => each.get(key))).size > 1);
+  const differing = retentionKeys.find((key) => new Set(defaults.map((each) => each.get(key))).size > 1);
+  const offsets = await Promise.all(ids.map((id) => describeConfigs(brokers, id, [offsetsRetentionKey])));
+  return differing ?? (new Set(offsets.map(([config]) => config?.value)).size > 1 ? offsetsRetentionKey : undefined);
 }
 
 async function describeConfigs(brokers: InterBrokerClient, id: number, configurationKeys: string[]) {

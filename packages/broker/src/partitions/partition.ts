@@ -118,6 +118,8 @@ export class Partition {
   #epoch = -1;
   #inSyncCount = 0;
   #replicaCount = 0;
+  /** The most in-sync replicas that `min.insync.replicas` can require. */
+  #requirableCount = 0;
   /** Undefined if another node leads, or if there are no other replicas. */
   #leadership: PartitionLeadership | undefined;
   /** On a diskless node the store takes the place of the other replicas. */
@@ -166,6 +168,10 @@ export class Partition {
     this.#leads = isElected && (this.#leads || !this.#isHeldBack());
     this.#inSyncCount = image.isr.length;
     this.#replicaCount = image.replicas.length;
+    // Unlike in Kafka, the target of a single move does not count, or a partition with fewer replicas than the minimum
+    // would refuse producers during the copy. It never becomes an eligible leader: the move ends when it is in sync.
+    const isSingleMove = image.addingReplicas.length === 1 && image.removingReplicas.length === 1;
+    this.#requirableCount = this.#replicaCount - (isSingleMove ? 1 : 0);
   }
 
   #isHeldBack(): boolean {
@@ -420,6 +426,10 @@ export class Partition {
     return this.#image.addingReplicas.length + this.#image.removingReplicas.length > 0;
   }
 
+  get isLeaderBeingRemoved(): boolean {
+    return this.#image.removingReplicas.includes(this.#image.leader);
+  }
+
   get isAtMinInSyncReplicas(): boolean {
     return this.#inSyncCount === this.#minInSyncReplicas;
   }
@@ -438,7 +448,7 @@ export class Partition {
   }
 
   get #minInSyncReplicas(): number {
-    return Math.min(this.log.config.minInSyncReplicas, this.#replicaCount);
+    return Math.min(this.log.config.minInSyncReplicas, this.#requirableCount);
   }
 
   /** The lowest log start offset of all live replicas. */

@@ -34,6 +34,19 @@ const retentionHolder = "table";
 
 type NamedTable = Pick<TopicTable, "name" | "isLatest" | "listedColumns">;
 
+/** Whether a topic with these settings is a table, for a node with this configuration. */
+export function isTableTopic(
+  topic: string,
+  overrides: ReadonlyMap<string, string>,
+  { properties }: Pick<NodeConfig, "properties">,
+): boolean {
+  return Boolean(overrides.get(nameKey)) || listedTopics(properties).includes(topic);
+}
+
+function listedTopics(properties: NodeConfig["properties"]): string[] {
+  return (properties.get(topicsKey) ?? "").split(",").flatMap((topic) => topic.trim() || []);
+}
+
 export class TableTopicRegistry {
   readonly #nodeId: number;
   readonly #partitions: Partitions;
@@ -49,7 +62,7 @@ export class TableTopicRegistry {
   constructor({ nodeId, properties }: Pick<NodeConfig, "nodeId" | "properties">, partitions: Partitions) {
     this.#nodeId = nodeId;
     this.#partitions = partitions;
-    this.#listed = (properties.get(topicsKey) ?? "").split(",").flatMap((topic) => topic.trim() || []);
+    this.#listed = listedTopics(properties);
     this.#names = { of: emptyImage.configurations, byTopic: this.#namesIn(emptyImage.configurations) };
   }
 

@@ -66,9 +66,21 @@ export async function removeNode(removal: Removal): Promise<void> {
   }
   const hint = broker?.isOnline ? " Stop it: at its next start it would join again as an empty broker." : "";
   print(terminal, options, { id }, () => `Node ${id} is removed.${hint}\n`);
+  if (options.force === true) await reportRemainingReplicas(removal);
   if (losesVote && voters.length === 3)
     terminal.writeMessage(
       "Two voters remain, and the quorum needs both. Add one with samsa start --join --controller.",
+    );
+}
+
+/** `--force` leaves the replicas that it can neither copy nor drop, and the node's disk may have their only records. */
+async function reportRemainingReplicas({ terminal, admin, id }: Removal): Promise<void> {
+  const topics = (await admin.topics.list())
+    .filter(({ partitions }) => partitions.some(({ replicas }) => replicas.includes(id)))
+    .map(({ name }) => name);
+  if (topics.length > 0)
+    terminal.writeMessage(
+      `Node ${id} still has replicas of ${topics.join(", ")}, which were not copied. Keep its data: their partitions may have no leader until it starts again.`,
     );
 }
 

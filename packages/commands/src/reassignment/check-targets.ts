@@ -8,7 +8,7 @@ import { newReplicas, type PartitionChange } from "./throttle.ts";
 /** Throws `StartError` if a target lacks the free space or the remote storage for its new replicas. */
 export function checkTargets({ brokers, partitions }: ClusterLoad, changes: readonly PartitionChange[]): void {
   const byName = new Map(partitions.map((each) => [partitionName(each), each]));
-  for (const { id, space, isOnline, hasRemoteStorage } of brokers) {
+  for (const { id, usableBytesSum, isOnline, hasRemoteStorage } of brokers) {
     const copies = changes
       .filter(({ before, after }) => newReplicas(before, after).includes(id))
       .flatMap(({ after }) => byName.get(partitionName(after)) ?? []);
@@ -18,9 +18,9 @@ export function checkTargets({ brokers, partitions }: ClusterLoad, changes: read
         `Broker ${id} has no remote storage, so it cannot copy the tiered topic ${tiered.topic}. Restart it with the --remote-storage of the other brokers; --force starts anyway.`,
       );
     const bytes = copies.reduce((sum, each) => sum + each.bytes, 0);
-    if (space !== undefined && bytes > Math.max(0, space.usableBytes))
+    if (usableBytesSum !== undefined && bytes > Math.max(0, usableBytesSum))
       throw new StartError(
-        `Broker ${id} would get ${readableSize(bytes)}, but has only ${readableSize(Math.max(0, space.usableBytes))} free; --force starts anyway.`,
+        `Broker ${id} would get ${readableSize(bytes)}, but has only ${readableSize(Math.max(0, usableBytesSum))} free; --force starts anyway.`,
       );
   }
 }

@@ -23,14 +23,23 @@ const trafficSampleMs = 1000;
 export async function describeLoad(admin: Admin): Promise<ClusterLoad> {
   const [topics, brokers] = await Promise.all([admin.topics.list(), describeBrokers(admin)]);
   // Without remote storage no topic is tiered, which saves a request for each topic.
-  const names = brokers.some(({ hasRemoteStorage }) => hasRemoteStorage) ? topics.map(({ name }) => name) : [];
+  const all = topics.map(({ name }) => name);
+  const names = brokers.some(({ hasRemoteStorage }) => hasRemoteStorage) ? all : [];
   const tiered = await resourcesWith(admin, "topic", names, "remote.storage.enable");
+  // Tables only matter if some brokers write them and others do not.
+  const kinds = new Set(brokers.flatMap(({ directories, writesTables }) => (directories ? [writesTables] : [])));
+  const tables = await resourcesWith(admin, "topic", kinds.size > 1 ? all : [], "samsa.table.name", Boolean);
   return measureLoad(
     brokers,
     topics.flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partition, replicas, inSyncReplicas, leader }) => ({
         ...{ topic, partition, replicas, inSyncReplicas },
-        ...{ hasLeader: leader >= 0, isTiered: tiered.has(topic), mobility: "movable" as const },
+        ...{
+          hasLeader: leader >= 0,
+          isTiered: tiered.has(topic),
+          isTable: tables.has(topic),
+          mobility: "movable" as const,
+        },
       })),
     ),
   );
@@ -53,9 +62,11 @@ export async function describeLoadWithTraffic(admin: Admin): Promise<ClusterLoad
 async function describeBrokers(admin: Admin): Promise<BrokerReport[]> {
   const { brokers } = await admin.cluster.describe({ includeFenced: true }).catch(() => admin.cluster.describe());
   const online = brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id);
-  const [described, withRemoteStorage] = await Promise.all([
+  const [described, withRemoteStorage, withTables] = await Promise.all([
     admin.logDirs.describe(online),
     resourcesWith(admin, "broker", online.map(String), "remote.log.storage.system.enable"),
+    // The value may be hidden.
+    resourcesWith(admin, "broker", online.map(String), "samsa.tables.location", (value) => value !== undefined),
   ]);
   return brokers.map((broker) => {
     const { id, rack } = broker;
@@ -65,14 +76,21 @@ async function describeBrokers(admin: Admin): Promise<BrokerReport[]> {
     const directories = isHidden
       ? [{ totalBytes: -1, usableBytes: -1, isCordoned: false, replicas: [] }]
       : outcome?.directories?.flatMap((directory) => (directory.error === undefined ? [directory] : []));
-    return { id, rack, machine: machineOf([broker]), hasRemoteStorage: withRemoteStorage.has(`${id}`), directories };
+    const abilities = { hasRemoteStorage: withRemoteStorage.has(`${id}`), writesTables: withTables.has(`${id}`) };
+    return { id, rack, machine: machineOf([broker]), ...abilities, directories };
   });
 }
 
-async function resourcesWith(admin: Admin, type: "broker" | "topic", names: readonly string[], key: string) {
+async function resourcesWith(
+  admin: Admin,
+  type: "broker" | "topic",
+  names: readonly string[],
+  key: string,
+  isSet = (value: string | null | undefined) => value === "true",
+) {
   const resources = names.map((name) => ({ type, name }));
   const described = await admin.configs.describe(resources, { keys: [key] });
-  return new Set(described.filter(({ configs }) => configs?.[0]?.value === "true").map(({ name }) => name));
+  return new Set(described.filter(({ configs }) => isSet(configs?.[0]?.value)).map(({ name }) => name));
 }
 
 export interface BalancerState extends BalancerSettings {

@@ -11,13 +11,15 @@ interface Cluster {
   /** The replicas of each partition, by topic. */
   readonly topics: Readonly<Record<string, readonly (readonly number[])[]>>;
   readonly cordoned?: number;
-  /** The size of each replica; each broker has 1000 bytes free. */
+  /** The size of each replica; each directory has 1000 bytes free. */
   readonly bytes?: number;
+  /** The number of log directories of each broker. */
+  readonly directories?: number;
   /** The brokers and topics with remote storage. */
   readonly tiered?: readonly string[];
 }
 
-function adminOf({ hosts, topics, cordoned, bytes = 0, tiered = [] }: Cluster): Admin {
+function adminOf({ hosts, topics, cordoned, bytes = 0, directories = 1, tiered = [] }: Cluster): Admin {
   const listed = Object.entries(topics).map(([name, all]) => ({
     name,
     isInternal: name.startsWith("__"),
@@ -42,7 +44,8 @@ function adminOf({ hosts, topics, cordoned, bytes = 0, tiered = [] }: Cluster): 
     partitions: { reassignments: async () => [] },
     cluster: { describe: async () => ({ brokers: hosts.map((host, at) => ({ id: at + 1, host, rack: null })) }) },
     logDirs: {
-      describe: async (ids: number[]) => ids.map((broker) => ({ broker, directories: [directoryOf(broker)] })),
+      describe: async (ids: number[]) =>
+        ids.map((broker) => ({ broker, directories: Array(directories).fill(directoryOf(broker)) })),
     },
     configs: {
       describe: async (resources: { name: string }[]) =>
@@ -75,6 +78,11 @@ test("a cordoned broker keeps its replicas, and gets new ones only if --brokers 
 test("new replicas are placed on another machine", async () => {
   const cluster = { hosts: ["a", "a", "b"], topics: { orders: [[1], [2]], other: [[3], [3]] } };
   assert.deepEqual(await planOf(cluster, { topics: "orders", replicationFactor: 2 }), ["orders 1,3", "orders 2,3"]);
+});
+
+test("the room of a target is that of all its log directories", async () => {
+  const cluster = { hosts: ["a", "b"], topics: { orders: [[1], [1]] }, bytes: 600, directories: 2 };
+  assert.deepEqual(await planOf(cluster, { replicationFactor: 2 }), ["orders 1,2", "orders 1,2"]);
 });
 
 test("a plan is refused if a target lacks the room or the remote storage", async () => {

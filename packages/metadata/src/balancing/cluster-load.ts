@@ -14,8 +14,12 @@ export interface BrokerLoad {
   /** It gets no new replicas. */
   readonly isCordoned: boolean;
   readonly hasRemoteStorage: boolean;
+  /** It has a location for Iceberg tables. */
+  readonly writesTables?: boolean;
   /** Undefined if it is unknown; that does not prevent a move. */
   readonly space: DiskSpace | undefined;
+  /** The free space of all directories together, while `space` is that of the fullest one. */
+  readonly usableBytesSum?: number | undefined;
 }
 
 export interface PartitionLoad {
@@ -26,6 +30,8 @@ export interface PartitionLoad {
   readonly inSyncReplicas: readonly number[];
   readonly hasLeader: boolean;
   readonly isTiered: boolean;
+  /** Its topic is written to an Iceberg table. */
+  readonly isTable?: boolean;
   /** The local size of the largest replica. */
   readonly bytes: number;
   /** The largest recent size. Balancing uses it, because `bytes` drops whenever retention deletes a segment. */

@@ -11,7 +11,8 @@ export interface DirectoryReport extends DiskSpace {
   readonly replicas: readonly (Partition & { readonly sizeInBytes: number })[];
 }
 
-export interface BrokerReport extends Pick<BrokerLoad, "id" | "rack" | "machine" | "hasRemoteStorage"> {
+export interface BrokerReport
+  extends Pick<BrokerLoad, "id" | "rack" | "machine" | "hasRemoteStorage" | "writesTables"> {
   /** The online directories; undefined if the broker is fenced or has not responded. */
   readonly directories: readonly DirectoryReport[] | undefined;
 }
@@ -39,14 +40,14 @@ export function measureLoad(reports: readonly BrokerReport[], states: readonly P
   const brokers = reports.map(({ directories, ...broker }): BrokerLoad => {
     const isCordoned = directories?.every((directory) => directory.isCordoned) ?? false;
     // The broker chooses the directory of a new replica, so the fullest one that it may choose counts.
-    const [fullest] = (directories ?? [])
-      .filter((directory) => directory.totalBytes > 0 && directory.isCordoned === isCordoned)
-      .sort((a, b) => a.usableBytes / a.totalBytes - b.usableBytes / b.totalBytes);
+    const open = (directories ?? []).filter((each) => each.totalBytes > 0 && each.isCordoned === isCordoned);
+    const [fullest] = open.toSorted((a, b) => a.usableBytes / a.totalBytes - b.usableBytes / b.totalBytes);
     const pendingBytes = behind
       .filter(({ replicas, inSyncReplicas }) => replicas.includes(broker.id) && !inSyncReplicas.includes(broker.id))
       .reduce((sum, partition) => sum + missingBytes(partition, broker.id), 0);
     const space = fullest && { totalBytes: fullest.totalBytes, usableBytes: fullest.usableBytes - pendingBytes };
-    return { ...broker, isOnline: directories !== undefined, isCordoned, space };
+    const usableBytesSum = fullest && open.reduce((sum, { usableBytes }) => sum + usableBytes, -pendingBytes);
+    return { ...broker, isOnline: directories !== undefined, isCordoned, space, usableBytesSum };
   });
   const partitions = states.map((state) => {
     const bytes = bytesOf(state);

@@ -35,6 +35,17 @@ test("a lost replica is replaced on another machine, not on a cordoned or full b
   assert.deepEqual(shown(moves), ["0 6,1 lost-broker"]);
 });
 
+test("a broker without tables gets no leader of a table, and a replica only if a lost one has no other target", () => {
+  const brokers = [broker(1, { writesTables: true }), broker(2), broker(3)];
+  const table = { isTable: true };
+  const all = partitions([[1, 2], table], [[1, 2], table], [[1], table], [[1], table]);
+  assert.deepEqual(planBalance({ brokers, partitions: all }, { isExact: true }).moves, []);
+  const healed = (more: readonly BrokerLoad[]) =>
+    shown(planBalance({ brokers: more, partitions: partitions([[9, 1], table]) }, { lostBrokers: [9] }).moves);
+  assert.deepEqual(healed(brokers), ["0 1,2 lost-broker"]);
+  assert.deepEqual(healed([...brokers, broker(4, { writesTables: true })]), ["0 4,1 lost-broker"]);
+});
+
 test("a lost replica that cannot be replaced is reported with what is missing", () => {
   const brokers = [broker(1), broker(2, { isOnline: false }), broker(3, disk(20))];
   const all = partitions([[1, 2, 3]], [[1, 2], sized(11)], [[2], { hasLeader: false }], [[1, 2], { isTiered: true }]);

@@ -3,7 +3,8 @@
  * racks and machines, relieves disks that are nearly full, evens out the replicas, and then the leaders.
  *
  * Invariants: the number of replicas never changes; only the replacement of a lost replica may put more replicas of a
- * partition into one rack or onto one machine; no move uses the reserve of a disk.
+ * partition into one rack or onto one machine, or a table's replica on a broker without tables; no move uses the
+ * reserve of a disk.
  */
 import type { BrokerLoad, ClusterLoad } from "./cluster-load.ts";
 import { levelLoad } from "./level-load.ts";
@@ -80,9 +81,12 @@ class TargetChooser {
     const cluster = this.#cluster;
     const loads = cluster.isLarge(partition) ? this.#bytes : this.#counts;
     const crowding = ({ id }: BrokerLoad) => cluster.crowding(id, partition, from);
+    const lack = (target: BrokerLoad) => Number(cluster.lacksTables(target, partition));
     const [to] = cluster.targets
       .filter((target) => cluster.canHost(target, partition) && accepts(target))
-      .sort((a, b) => crowding(a) - crowding(b) || (loads.get(a.id) ?? 0) - (loads.get(b.id) ?? 0));
+      .sort(
+        (a, b) => lack(a) - lack(b) || crowding(a) - crowding(b) || (loads.get(a.id) ?? 0) - (loads.get(b.id) ?? 0),
+      );
     if (to === undefined) return false;
     cluster.moveReplica(partition, from, to, reason);
     this.#count(partition, from, -1);
@@ -123,7 +127,7 @@ function spreadReplicas(cluster: PlannedCluster, chooser: TargetChooser): void {
       const crowding = cluster.crowding(from, partition, from);
       if (crowding === 0) continue;
       const isBetter = (to: BrokerLoad) =>
-        cluster.crowding(to.id, partition, from) < crowding && cluster.hasRoom(to, partition, false);
+        cluster.crowding(to.id, partition, from) < crowding && mayCopy(cluster, partition, from, to);
       chooser.move(partition, from, "spread", isBetter);
     }
   }
@@ -145,6 +149,7 @@ function relieveDisk(cluster: PlannedCluster, chooser: TargetChooser, { id, spac
 function mayCopy(cluster: PlannedCluster, partition: PlannedPartition, from: number, to: BrokerLoad): boolean {
   return (
     cluster.canHost(to, partition) &&
+    !cluster.lacksTables(to, partition) &&
     cluster.hasRoom(to, partition, false) &&
     cluster.crowding(to.id, partition, from) <= cluster.crowding(from, partition, from)
   );
@@ -169,7 +174,7 @@ function levelLeaders(cluster: PlannedCluster, countTolerance: number): void {
       partitions: cluster.partitions.filter(({ bytesPerSecond }) => bytesPerSecond >= busyBytesPerSecondMin === isBusy),
       weightOf: ({ bytesPerSecond }) => (isBusy ? bytesPerSecond : 1),
       brokersOf: ({ planned }) => planned.slice(0, 1),
-      mayMove: ({ planned }, _, to) => planned.includes(to.id),
+      mayMove: (partition, _, to) => partition.planned.includes(to.id) && !cluster.lacksTables(to, partition),
       move: (partition, _, to) => cluster.moveLeader(partition, to.id),
       tolerance: isBusy ? tolerance : countTolerance,
     });

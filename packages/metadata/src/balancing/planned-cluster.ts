@@ -74,6 +74,11 @@ export class PlannedCluster {
     return !planned.includes(id) && (hasRemoteStorage || !isTiered);
   }
 
+  /** Such a broker does not write the table while it leads, and retention deletes nothing of its replica. */
+  lacksTables({ writesTables }: BrokerLoad, { isTable }: PartitionLoad): boolean {
+    return isTable === true && writesTables !== true;
+  }
+
   /** `isUrgent`: the move restores the partition's fault tolerance. */
   hasRoom({ id, space }: BrokerLoad, partition: PartitionLoad, isUrgent: boolean): boolean {
     if (space === undefined) return true;
@@ -99,7 +104,10 @@ export class PlannedCluster {
   }
 
   moveReplica(partition: PlannedPartition, from: number, to: BrokerLoad, reason: MoveReason): void {
-    partition.planned[partition.planned.indexOf(from)] = to.id;
+    const { planned } = partition;
+    planned.splice(planned.indexOf(from), 1, ...(this.lacksTables(to, partition) ? [] : [to.id]));
+    // Last, so that it is not the preferred leader.
+    if (!planned.includes(to.id)) planned.push(to.id);
     this.#changed(partition, reason);
     // Brokers on one machine with disks of the same size probably share the disk.
     for (const { id, machine, space } of this.targets)

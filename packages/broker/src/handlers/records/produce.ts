@@ -17,6 +17,7 @@ import {
   produceRequest,
 } from "@samsa/protocol/messages/produce-request";
 import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
+import { isLeaderMoving } from "../../partitions/leader-move.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import { areRemoteLogRecords, remoteLogMetadataTopic } from "../../remote-storage/remote-log-records.ts";
 import { CurrentLeaders } from "../../topics/current-leaders.ts";
@@ -162,9 +163,10 @@ class ProduceOperation {
     this.#pending++;
     const { frame, version } = this.#exchange;
     const transactionVersion = transactionVersionOf(version);
+    const needsCommit = this.#needsCommit(partition) || this.#wouldLoseRecords(partition);
     partition.append({ records: data.records, owner: frame, origin: "client", transactionVersion }, (result) => {
       outcome.partitions[at] = { partition, result };
-      const isWaitedFor = this.#needsCommit(partition) && result.error === errorCode.NONE;
+      const isWaitedFor = needsCommit && result.error === errorCode.NONE;
       if (isWaitedFor && partition.log.highWatermark <= result.lastOffset) this.#awaitReplicas(partition, outcome, at);
       else this.#done();
     });
@@ -173,6 +175,12 @@ class ProduceOperation {
   /** The disk of a diskless node is a cache, so `acks=1` waits for the store. With `acks=0` that is back pressure. */
   #needsCommit(partition: Partition): boolean {
     return this.#exchange.request.acks === -1 || partition.isDiskless;
+  }
+
+  /** With too few in-sync replicas nothing is committed, so `acks=1` cannot wait. */
+  #wouldLoseRecords(partition: Partition): boolean {
+    if (this.#exchange.request.acks !== 1 || partition.underMinInSyncReplicas) return false;
+    return isLeaderMoving(partition, this.#services.partitions.visible);
   }
 
   /** Waits until the other replicas have the records. */
