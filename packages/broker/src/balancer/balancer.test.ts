@@ -97,3 +97,23 @@ test("a partition with fewer replicas than min.insync.replicas accepts records w
     cluster.kill(1);
   });
 });
+
+test("a partition's only replica keeps its records if its new broker loses power just after the move", () => {
+  const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"] });
+  const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
+  const { topics, partitions } = kafka.admin();
+  const stateOf = () => cluster.imageOf(1).topics.topic("t")?.partitions.get(0);
+  return cluster.settle(async () => {
+    await cluster.start();
+    await topics.create([{ name: "t", assignments: [[1]] }]);
+    const producer = kafka.producer({ compression: "none" });
+    for (let count = 0; count < 10; count++) await producer.send("t", { value: Buffer.alloc(10_000) });
+    await partitions.reassign([{ topic: "t", partition: 0, replicas: [2] }]);
+    await cluster.until(() => stateOf()?.replicas.join() === "2");
+    cluster.losePower(2);
+    await cluster.start([2]);
+    assert.strictEqual((await producer.send("t", { value: "next" })).offset, 10);
+    await kafka.close();
+    await cluster.stopAll();
+  });
+});

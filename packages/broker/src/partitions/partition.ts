@@ -426,6 +426,11 @@ export class Partition {
     return this.#image.addingReplicas.length + this.#image.removingReplicas.length > 0;
   }
 
+  /** Whether a reassignment is adding this node's replica. */
+  get isBeingAdded(): boolean {
+    return this.#image.addingReplicas.includes(this.#context.nodeId);
+  }
+
   get isLeaderBeingRemoved(): boolean {
     return this.#image.removingReplicas.includes(this.#image.leader);
   }

@@ -49,6 +49,7 @@ export class FollowerPartition {
   #isBusy = false;
   /** The log was empty in this leader epoch, and has not been in sync since. */
   #isNewCopy = false;
+  #isCopyFlushed = false;
   #failures = 0;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   #lastLoggedError = "";
@@ -116,6 +117,17 @@ export class FollowerPartition {
     const error = await this.#append(batches, data, frame);
     if (error === errorCode.NONE) this.#failures = 0;
     else this.#pause(error);
+    const isCopied = error === errorCode.NONE && this.recordsBehind === 0 && log.logEndOffset > 0;
+    if (isCopied && !this.#isCopyFlushed && this.partition.isBeingAdded) this.#takeTime(() => this.#flushCopy());
+  }
+
+  /**
+   * The next fetch may complete the reassignment, and this replica may lead then. A power failure must not take records
+   * that were durable on the old one. A failed flush fails the log, which ends the fetches.
+   */
+  async #flushCopy(): Promise<void> {
+    await new Promise((resolve) => this.partition.log.flush(resolve));
+    this.#isCopyFlushed = true;
   }
 
   /** The removed records may have been tombstones or transaction markers for records in this log. */

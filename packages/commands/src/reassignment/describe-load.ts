@@ -86,7 +86,7 @@ async function resourcesWith(
   type: "broker" | "topic",
   names: readonly string[],
   key: string,
-  isSet = (value: string | null | undefined) => value === "true",
+  isSet = (value: string | null | undefined): boolean => value === "true",
 ) {
   const resources = names.map((name) => ({ type, name }));
   const described = await admin.configs.describe(resources, { keys: [key] });

@@ -71,6 +71,6 @@ function knownDefaultsOf(settings: ReadonlyMap<string, string>): ReadonlyMap<str
 /** Ranks the values by how many records they keep, so that the suggested one deletes nothing that a broker has kept. */
 function keptBy(key: string, value: string): number {
   if (key === "unclean.leader.election.enable") return value === "false" ? 1 : 0;
-  if (!/retention\.(ms|bytes)$/.test(key)) return 0;
+  if (!/(retention\.(ms|bytes)|compaction\.lag\.ms)$/.test(key)) return 0;
   return Number(value) < 0 ? Number.MAX_VALUE : Number(value);
 }
