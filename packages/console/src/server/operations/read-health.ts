@@ -13,8 +13,14 @@ export const readHealth = operation({
   input: Type.Object({}),
   handle: sharedReading(async (context) => {
     const [state, workloads] = await Promise.all([readClusterState(context.kafka), readWorkloads(context)]);
+    const all = checkHealth(state, workloads);
+    // A user's missing permission is no problem of the cluster.
+    const findings = all.filter(
+      ({ code, cause }) => code !== "check-failed" || !cause.includes("AUTHORIZATION_FAILED"),
+    );
     return {
-      findings: checkHealth(state, workloads),
+      findings,
+      lacksPermissions: findings.length < all.length,
       servers: state.brokers.flatMap(({ id: node, servers = [] }) => servers.map((server) => ({ ...server, node }))),
       moves: balancerMoves(state, state.partitions),
     };

@@ -43,7 +43,7 @@ export function OverviewPage() {
       {data === undefined && error === null && <Waiting what="the cluster" />}
       {data !== undefined && (
         <>
-          <Health health={data.health} groups={groups} connectors={connectors} findings={platform?.findings} />
+          <Health health={data.health} groups={groups} connectors={connectors} platform={platform} />
           {platform !== undefined && <BalancerMoves moves={platform.moves} />}
           <Written />
           <h2 className="section">Brokers</h2>
@@ -64,15 +64,17 @@ interface HealthProps {
   /** Undefined if they are not known. */
   readonly connectors: readonly Connector[] | undefined;
   /** Undefined until the checks have run. */
-  readonly findings: PlatformHealth["findings"] | undefined;
+  readonly platform: PlatformHealth | undefined;
 }
 
 /** All is well only if the groups and the connectors are, too, and no finding needs action. */
-function Health({ health: { state, sentence }, groups, connectors, findings }: HealthProps) {
+function Health({ health: { state, sentence }, groups, connectors, platform }: HealthProps) {
+  const findings = platform?.findings;
   const areGroupsWell = groups?.late.length === 0 && groups.known === groups.total;
   const isWell =
     state === "good" &&
     areGroupsWell &&
+    platform?.lacksPermissions === false &&
     connectors?.some(isFailing) === false &&
     findings?.every(({ severity }) => severity === "notice");
   return (
@@ -84,6 +86,11 @@ function Health({ health: { state, sentence }, groups, connectors, findings }: H
       {connectors !== undefined && <FailedConnectors connectors={connectors} />}
       {groups !== undefined && <LateGroups groups={groups} />}
       {findings !== undefined && <Findings findings={findings} />}
+      {platform?.lacksPermissions && (
+        <p className="quiet sentence">
+          Some health checks are left out, because you may not describe the whole cluster.
+        </p>
+      )}
     </>
   );
 }
