@@ -6,6 +6,7 @@ import { setImmediate } from "node:timers/promises";
 import { type RunningNode, startNode } from "samsa";
 import type { KafkaConfig } from "./api/configuration.ts";
 import type { Consumer, ConsumerConfig } from "./api/consumer.ts";
+import type { KafkaJSProtocolError } from "./api/errors.ts";
 import type { ConsumerCrashEvent } from "./api/events.ts";
 import type { Producer, ProducerConfig } from "./api/producer.ts";
 import { Kafka } from "./index.ts";
@@ -229,6 +230,27 @@ describe("the adapter", { concurrency: true }, () => {
     context.after(admin.disconnect);
     assert.equal((await admin.describeCluster()).brokers.length, 1);
     await assert.rejects(adminWith(true).connect(), /not signed by a trusted CA/);
+  });
+
+  test("a fetch that the broker refuses crashes the consumer, with a KafkaJSProtocolError as the cause", async (context) => {
+    const properties = {
+      "group.initial.rebalance.delay.ms": "0",
+      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "allow.everyone.if.no.acl.found": "true",
+    };
+    await using guarded = await startNode({ topics: { denied: 1 }, properties });
+    const kafka = kafkaWith({ brokers: [guarded.bootstrapServers] });
+    const [admin, consumer] = [kafka.admin(), kafka.consumer({ groupId: "denied" })];
+    context.after(admin.disconnect);
+    context.after(consumer.disconnect);
+    const mayDescribe = { principal: "User:*", host: "*", operation: 8, permissionType: 3 };
+    await admin.createAcls({
+      acl: [{ resourceType: 2, resourceName: "denied", resourcePatternType: 3, ...mayDescribe }],
+    });
+    await consumer.subscribe({ topic: "denied" });
+    const [{ error }] = await Promise.all([next(consumer, "CRASH"), consumer.run({ eachMessage: async () => {} })]);
+    const { name, type } = error.cause as KafkaJSProtocolError;
+    assert.deepEqual([name, type], ["KafkaJSProtocolError", "TOPIC_AUTHORIZATION_FAILED"]);
   });
 
   test("an option that cannot be honoured is refused by name when the client is created", () => {

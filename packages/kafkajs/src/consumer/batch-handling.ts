@@ -12,17 +12,24 @@ import type { EventsOfConsumer } from "../api/events.ts";
 import { offsetNumber } from "../common/arguments.ts";
 import type { Emitter } from "../common/events.ts";
 import { protocolError } from "../common/translated-errors.ts";
+import type { Session } from "../connection/session.ts";
 import { FetchedBatch } from "./batch.ts";
 import type { RunSettings } from "./consumer-settings.ts";
 import type { AssignedPartition, Generation } from "./generation.ts";
 import type { Heartbeats } from "./heartbeats.ts";
 
 export interface BatchContext {
+  readonly session: Session;
   readonly run: RunSettings;
   readonly events: Emitter<EventsOfConsumer>;
   readonly logger: Logger;
   readonly heartbeats: Heartbeats;
   readonly generation: Generation;
+  /**
+   * Undefined until the batch has ended, and then the current generation. Programs that work in the background keep
+   * the functions of a batch, even through rebalances.
+   */
+  readonly laterGeneration: () => Generation | undefined;
   readonly partition: AssignedPartition;
   readonly isRunning: () => boolean;
   /** Whether a `seek` waits for the end of the batch. */
@@ -32,7 +39,7 @@ export interface BatchContext {
 
 export async function handleBatch(context: BatchContext): Promise<void> {
   const { run, events, generation, partition } = context;
-  const batch = new FetchedBatch(partition);
+  const batch = new FetchedBatch(partition, context.session.retry);
   const startedMs = Date.now();
   const summary = {
     topic: batch.topic,
@@ -81,7 +88,8 @@ async function handleMessages(
 }
 
 async function handleWhole(context: BatchContext, batch: FetchedBatch, eachBatch: EachBatchHandler): Promise<void> {
-  const { generation, partition, pause, isRunning, isStale } = context;
+  const { partition, pause, isRunning, isStale } = context;
+  const generation = () => context.laterGeneration() ?? context.generation;
   const lastMessageOffset = Number(batch.messages.at(-1)?.offset);
   const endOffset = Number(batch.lastOffset()) + 1;
   try {
@@ -90,14 +98,15 @@ async function handleWhole(context: BatchContext, batch: FetchedBatch, eachBatch
       resolveOffset(given) {
         const offset = offsetNumber(given, -1);
         // The last message stands for the transaction markers after it.
-        partition.resolved = offset === lastMessageOffset ? endOffset : offset + 1;
+        const next = offset === lastMessageOffset ? endOffset : offset + 1;
+        generation().partition(partition)?.resolve(next);
       },
       heartbeat: () => checkMembership(context),
       pause,
       async commitOffsetsIfNecessary(offsets) {
-        if (offsets || generation.isCommitDue(performance.now())) await generation.commit(offsets?.topics);
+        if (offsets || generation().isCommitDue(performance.now())) await generation().commit(offsets?.topics);
       },
-      uncommittedOffsets: () => ({ topics: generation.uncommitted() }),
+      uncommittedOffsets: () => ({ topics: generation().uncommitted() }),
       isRunning,
       isStale,
     });
@@ -109,7 +118,8 @@ async function handleWhole(context: BatchContext, batch: FetchedBatch, eachBatch
 }
 
 /** This is the `heartbeat` of handlers. Its rejection ends a long batch when the group rebalances. */
-async function checkMembership({ heartbeats, generation }: BatchContext): Promise<void> {
+async function checkMembership({ heartbeats, generation, laterGeneration }: BatchContext): Promise<void> {
+  if (laterGeneration() !== undefined) return;
   if (heartbeats.isOverdue(performance.now())) await heartbeats.next();
   if (generation.state === "lost")
     throw protocolError(errorCode.UNKNOWN_MEMBER_ID, "the member is no longer in its group");

@@ -2,6 +2,8 @@
 import type { RawRecord } from "@samsa/client/internals";
 import type { IHeaders, KafkaMessage } from "../api/basics.ts";
 import type { Batch } from "../api/consumer.ts";
+import type { RetryPolicy } from "../common/retries.ts";
+import { translated } from "../common/translated-errors.ts";
 import type { AssignedPartition } from "./generation.ts";
 
 export class FetchedBatch implements Batch {
@@ -17,7 +19,7 @@ export class FetchedBatch implements Batch {
    * Takes the partition's next response. Throws the partition's error, and that of corrupted records unless there are
    * valid ones before them.
    */
-  constructor(source: AssignedPartition) {
+  constructor(source: AssignedPartition, retry: RetryPolicy) {
     this.topic = source.topic;
     this.partition = source.partition;
     this.highWatermark = String(source.highWatermark);
@@ -28,7 +30,7 @@ export class FetchedBatch implements Batch {
         this.messages.push(messageOf(record));
       lastOffset = source.progress.doneOffset - 1;
     } catch (error) {
-      if (this.messages.length === 0) throw error;
+      if (this.messages.length === 0) throw translated(error, retry);
       lastOffset = Number(this.messages.at(-1)?.offset);
       source.seek(lastOffset + 1);
     }

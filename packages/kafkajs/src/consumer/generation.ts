@@ -20,10 +20,19 @@ export class AssignedPartition extends PartitionState {
   resolved: number | undefined;
   /** The group's offset, or else the start position. */
   committed: number | undefined;
+  /** Whether the position is still the group's offset, because the partition was neither fetched nor moved. */
+  followsCommits = true;
 
   moveTo(offset: number, leaderEpoch?: number): void {
     this.seek(offset, leaderEpoch);
     this.resolved = offset;
+  }
+
+  /** Handlers also call this after they have returned, so the next fetch may have to move. */
+  resolve(offset: number): void {
+    this.resolved = offset;
+    this.followsCommits = false;
+    if (offset > (this.fetchOffset ?? -1) || (this.isPaused && offset !== this.fetchOffset)) this.seek(offset);
   }
 
   /** The partition starts again as `fromBeginning` says. */
@@ -110,8 +119,11 @@ export class Generation {
       const topics = given ?? this.uncommitted();
       if (topics.length > 0) {
         if (given === undefined) this.hasFailedCommit = true;
-        await this.#send(offsetsToCommit(topics));
+        const offsets = offsetsToCommit(topics);
+        await this.#send(offsets);
+        this.markCommitted(offsets);
         if (given === undefined) this.hasFailedCommit = false;
+        else this.#follow(offsets);
         const { groupId, memberId, generation: groupGenerationId } = this.identity;
         this.#options.events.emit("COMMIT_OFFSETS", () => ({ groupId, memberId, groupGenerationId, topics }));
       }
@@ -123,13 +135,23 @@ export class Generation {
   async seek(partition: AssignedPartition, offset: number): Promise<void> {
     if (!this.#options.run.autoCommit) {
       partition.moveTo(Math.max(0, offset));
+      partition.followsCommits = false;
       return;
     }
     await this.#inTurn(async () => {
       await this.#send([{ topic: partition.topic, partition: partition.partition, offset }]);
+      partition.committed = offset;
       if (offset < 0) partition.reset();
       else partition.moveTo(offset);
     });
+  }
+
+  /**
+   * Replaces a committed offset that is not in the log, even without `autoCommit`. Otherwise it would become valid when
+   * the log grows, and the next reader would skip the records before it.
+   */
+  replaceCommitted({ topic, partition }: TopicPartition, offset: number): Promise<void> {
+    return this.#inTurn(() => this.#send([{ topic, partition, offset }]));
   }
 
   markCommitted(offsets: readonly OffsetToCommit[]): void {
@@ -144,6 +166,13 @@ export class Generation {
     await this.#lastCommit;
   }
 
+  #follow(offsets: readonly OffsetToCommit[]): void {
+    for (const each of offsets) {
+      const partition = this.partition(each);
+      if (partition?.followsCommits) partition.moveTo(each.offset);
+    }
+  }
+
   #inTurn(work: () => Promise<void>): Promise<void> {
     const working = this.#lastCommit.then(work);
     this.#lastCommit = working.catch(() => {});
@@ -155,6 +184,5 @@ export class Generation {
     check(this.#options.session.client !== undefined, "the consumer is disconnected");
     const commit = { group: this.identity, offsets, isAwaited: true };
     await this.#options.session.call((cluster, deadline) => commitOffsets(cluster, () => commit, deadline));
-    this.markCommitted(offsets);
   }
 }

@@ -284,6 +284,7 @@ export class GroupRun {
   async #work(generation: Generation, partition: AssignedPartition): Promise<void> {
     const selection = [{ topic: partition.topic, partitions: [partition.partition] }];
     const isStale = () => this.#seeks.has(partition.name);
+    let hasEnded = false;
     try {
       if (this.#heartbeats.isOverdue(performance.now())) await this.#heartbeats.next();
       if (!this.#isRunning || partition.isLeaving) return;
@@ -295,6 +296,7 @@ export class GroupRun {
           generation,
           partition,
           isStale,
+          laterGeneration: () => (hasEnded ? this.#generation : undefined),
           isRunning: () => this.#isRunning,
           pause: () => {
             this.setPaused(selection, true);
@@ -302,6 +304,7 @@ export class GroupRun {
           },
         });
     } finally {
+      hasEnded = true;
       const { resolved, fetchOffset } = partition;
       if (resolved !== undefined && resolved !== fetchOffset) partition.seek(resolved);
       if (isStale() || partition.hasReady) this.#dispatcher.add(partition);

@@ -7,7 +7,9 @@
 import type { Kafka as Client } from "@samsa/client";
 import { Fetcher, NewPartitions, type PartitionState, Positions } from "@samsa/client/consumer-parts";
 import { Deadline } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
 import type { EventsOfConsumer } from "../api/events.ts";
+import { specialOffset } from "../common/constants.ts";
 import type { Emitter } from "../common/events.ts";
 import type { AssignedPartition, Generation } from "./generation.ts";
 
@@ -115,7 +117,9 @@ export class PartitionFeed {
     const brokerOf = ({ replica, topic, partition }: AssignedPartition) =>
       replica?.id ?? topics.get(topic)?.partitions[partition]?.leader;
     const busy = new Set(this.#partitions.filter(hasWork).map(brokerOf));
-    return this.#partitions.filter((partition) => !busy.has(brokerOf(partition)));
+    const fetchable = this.#partitions.filter((partition) => !busy.has(brokerOf(partition)));
+    for (const each of fetchable) if (!each.isPaused && each.fetchOffset !== undefined) each.followsCommits = false;
+    return fetchable;
   }
 
   #takePositions(): void {
@@ -135,7 +139,7 @@ export class PartitionFeed {
   }
 
   #reset(partition: AssignedPartition): void {
-    const { context, firstPositions } = this.#options;
+    const { context, firstPositions, topics } = this.#options;
     const { topic, name, fetchOffset: offset } = partition;
     context.logger.error("The offset is not in the log; continuing as fromBeginning says", {
       topic,
@@ -144,14 +148,26 @@ export class PartitionFeed {
     });
     firstPositions?.delete(name);
     partition.reset();
+    this.#replaceCommitted(partition, topics.get(topic) ? specialOffset.earliest : specialOffset.latest);
     this.#positions.wake();
   }
 
   #goBack(partition: AssignedPartition, reason: string, offset: number, leaderEpoch?: number): void {
     this.#options.context.logger.warn(`${partition.name} continues at offset ${offset}, because ${reason}`);
     partition.moveTo(offset, leaderEpoch);
-    // The next commit must not be left out because it happens to equal the last one.
-    partition.committed = undefined;
+    if ((partition.committed ?? 0) > offset) {
+      partition.committed = offset;
+      this.#replaceCommitted(partition, offset);
+    }
     this.#fetcher.wake();
+  }
+
+  #replaceCommitted(partition: AssignedPartition, offset: number): void {
+    const { generation, context } = this.#options;
+    generation()
+      ?.replaceCommitted(partition, offset)
+      .catch((error: unknown) =>
+        context.logger.warn(`The committed offset of ${partition.name} could not be reset: ${messageOf(error)}`),
+      );
   }
 }

@@ -40,7 +40,7 @@ export function messagesByTopic({ topicMessages = [] }: ProducerBatch): Map<stri
 
 /** Throws a TypeError if a key, value or header is neither a string nor bytes. */
 export function recordOf({ key, value, headers, timestamp }: Message, nowMs: number): UnitRecord {
-  const timestampMs = Math.trunc(Number(timestamp ?? nowMs));
+  const timestampMs = Math.trunc(Number(timestamp || nowMs));
   if (!Number.isSafeInteger(timestampMs))
     check(false, `the timestamp is ${timestamp}; expected milliseconds since 1970`);
   return {

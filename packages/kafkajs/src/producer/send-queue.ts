@@ -88,7 +88,10 @@ export class SendQueue {
   }
 
   #isKnown(name: string, messages: readonly Message[]): boolean {
-    const count = this.#options.cluster.metadata.topics.get(name)?.partitions.length ?? 0;
+    const { cluster } = this.#options;
+    // The client refreshes its metadata only while it has records, so an idle producer's may have any age.
+    if (cluster.isOld && this.producer.bytesWaiting === 0) return false;
+    const count = cluster.metadata.topics.get(name)?.partitions.length ?? 0;
     return count > 0 && !messages.some(({ partition = 0 }) => partition >= count);
   }
 
@@ -109,7 +112,7 @@ export class SendQueue {
     await session.call(async (cluster, deadline) => {
       const isKnown = cluster.metadata.topics.has(name);
       await cluster.topic(name, deadline, "write");
-      // A message names a partition that may be new.
+      // The topic may have new partitions.
       if (isKnown) await cluster.refresh(deadline);
     });
   }

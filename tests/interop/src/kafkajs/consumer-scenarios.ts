@@ -1,5 +1,5 @@
 /** Scenarios of consumers: their commits and events when handlers throw, pause, seek and stop. */
-import type { Consumer, EachMessagePayload, PartitionAssigner } from "kafkajs";
+import type { Consumer, EachBatchPayload, EachMessagePayload, PartitionAssigner } from "kafkajs";
 import { type Scenario, type ScenarioContext, until } from "./scenario.ts";
 
 /** Returns a handler that notes each offset, and then runs `act` with the number of earlier deliveries of that offset. */
@@ -145,6 +145,76 @@ export const consumerScenarios: readonly Scenario[] = [
         consumer.seek({ topic, partition: 0, offset });
       }
       await context.noted("commit_offsets", 3);
+      await end(context, consumer);
+    },
+  },
+  {
+    title: "a committed offset after the end of the log is reset in the group, so a restart skips nothing",
+    async run(context) {
+      const { topic, admin } = context;
+      await context.createTopic();
+      await admin.setOffsets({ groupId: topic, topic, partitions: [{ partition: 0, offset: "2" }] });
+      const consumer = await context.consumer({}, { events: [] });
+      let fetches = 0;
+      consumer.on(consumer.events.FETCH, () => fetches++);
+      await consumer.run({ eachMessage: noting(context) });
+      await until(() => fetches > 5);
+      await end(context, consumer);
+      await (await context.producer()).send({ topic, messages: ["a", "b", "c"].map((value) => ({ value })) });
+      await consumer.run({ eachMessage: noting(context) });
+      await context.noted(['"message","2"']);
+    },
+  },
+  ...[false, true].map((rebalances) => ({
+    title: `a batch that is resolved after its handler has paused and returned is not delivered again${rebalances ? ", even after a rebalance" : ""}`,
+    async run(context: ScenarioContext) {
+      const { topic, note } = context;
+      const producer = await context.fill(3);
+      const consumer = await context.consumer({}, { events: [] });
+      const payloads: EachBatchPayload[] = [];
+      await consumer.run({
+        eachBatchAutoResolve: false,
+        async eachBatch(payload) {
+          payload.pause();
+          payloads.push(payload);
+          note(payload.batch.messages.map(({ offset }) => offset));
+        },
+      });
+      await until(() => payloads.length === 1);
+      if (rebalances) {
+        let joins = 0;
+        consumer.on(consumer.events.GROUP_JOIN, () => joins++);
+        const other = await context.consumer({}, { events: [] });
+        await other.run();
+        await until(() => joins === 1);
+        await other.disconnect();
+        await until(() => joins === 2);
+      }
+      const { heartbeat, resolveOffset, commitOffsetsIfNecessary, uncommittedOffsets } = payloads[0]!;
+      await context.attempt("heartbeat", heartbeat);
+      resolveOffset("2");
+      await context.attempt("commit", () => commitOffsetsIfNecessary(uncommittedOffsets()));
+      await producer.send({ topic, messages: [{ value: "next" }] });
+      consumer.resume([{ topic }]);
+      await until(() => payloads.length === 2);
+      await end(context, consumer);
+      await context.attempt("heartbeat", heartbeat);
+    },
+  })),
+  {
+    title: "a partition that is paused from the start begins at the offset that the program commits",
+    async run(context) {
+      const { topic, admin } = context;
+      await context.fill(4);
+      await admin.setOffsets({ groupId: topic, topic, partitions: [{ partition: 0, offset: "3" }] });
+      const consumer = await context.consumer({}, { events: [] });
+      const running = consumer.run({ eachMessage: noting(context) });
+      consumer.pause([{ topic }]);
+      await running;
+      await new Promise((resolve) => consumer.on(consumer.events.HEARTBEAT, resolve));
+      await consumer.commitOffsets([{ topic, partition: 0, offset: "1" }]);
+      consumer.resume([{ topic }]);
+      await context.noted(['"message","3"']);
       await end(context, consumer);
     },
   },

@@ -2,12 +2,44 @@
 import { connect as connectSocket } from "node:net";
 import type { AuthenticationProviderArgs, LogEntry } from "kafkajs";
 import { freePorts } from "../free-ports.ts";
-import type { Scenario } from "./scenario.ts";
+import { type Scenario, until } from "./scenario.ts";
 
 const byPartition = <Item extends { partition: number }>(items: Item[]) =>
   items.sort((a, b) => a.partition - b.partition);
 
 export const producerScenarios: readonly Scenario[] = [
+  {
+    title: "a timestamp that is null or the number 0 stands for the current time",
+    async run({ topic, note, createTopic, producer: connect, read }) {
+      await createTopic();
+      const producer = await connect();
+      const timestamps = [0, null, "0"] as string[];
+      const startMs = Date.now();
+      for (const timestamp of timestamps) await producer.send({ topic, messages: [{ value: "v", timestamp }] });
+      note((await read(timestamps.length)).map(({ message }) => Number(message.timestamp) >= startMs));
+    },
+  },
+  {
+    title: "a send after metadataMaxAge uses the partitions that were added meanwhile",
+    async run({ topic, note, admin, createTopic, producer: connect }) {
+      await createTopic();
+      const metadataMaxAge = 300;
+      const producer = await connect({
+        metadataMaxAge,
+        createPartitioner:
+          () =>
+          ({ partitionMetadata }) =>
+            partitionMetadata.length - 1,
+      });
+      const send = async () => note((await producer.send({ topic, messages: [{ value: "v" }] }))[0]?.partition);
+      await send();
+      await admin.createPartitions({ topicPartitions: [{ topic, count: 2 }] });
+      await until(async () => (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]?.partitions[1]);
+      const expiredMs = Date.now() + metadataMaxAge;
+      await until(() => Date.now() > expiredMs);
+      await send();
+    },
+  },
   {
     title: "send and sendBatch return their offsets, and consumers get the same keys, values, headers and timestamps",
     isCore: true,
