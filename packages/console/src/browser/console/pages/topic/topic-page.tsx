@@ -42,6 +42,11 @@ export function TopicPage({ topic }: { readonly topic: string }) {
         <Link className="button" href={`/topics/${encodeURIComponent(topic)}/settings`}>
           Settings
         </Link>
+        <Link className="button" href={`/sql?topic=${encodeURIComponent(topic)}`}>
+          <span>
+            Query <span className="wide-only">this topic</span>
+          </span>
+        </Link>
         <button type="button" className="button" disabled={log === undefined} onClick={() => setTaking("file")}>
           <span>
             Save <span className="wide-only">as a file </span>…
@@ -62,7 +67,6 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           </>
         )}
       </Heading>
-      <Neighbours kind="topic" name={topic} />
       {[error, trouble].map((each) => each !== undefined && <ErrorNotice key={each.message} error={each} />)}
       {log?.trouble !== undefined && <ErrorNotice error={{ message: log.trouble }} />}
       {log === undefined && error === undefined && <Waiting what="the log" />}
@@ -71,9 +75,6 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           <div className="topic-places">
             <LogStrip topic={topic} log={log} address={address} />
             <TopicTable topic={topic} />
-            <Link className="button topic-table" href={`/sql?topic=${encodeURIComponent(topic)}`}>
-              Query this topic
-            </Link>
           </div>
           <Messages
             topic={topic}
@@ -83,6 +84,8 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           />
         </>
       )}
+      {/* Last, so that its links are not between the search and the actions for the Tab key. */}
+      <Neighbours kind="topic" name={topic} />
       {draft !== undefined && (
         <ProduceDialog
           topic={topic}
