@@ -13,7 +13,7 @@
  *   npm run bench -- streams          what a record costs an application, beside Kafka Streams; [quick]
  *   npm run bench -- sql              what a row costs a query, beside the same graph in Kafka Streams; [quick]
  *   npm run bench -- search           records a second that the console searches; [quick]
- *   npm run bench -- connect          what a changed row costs from PostgreSQL to its topic, beside Debezium; [quick]
+ *   npm run bench -- connect          what a changed row costs from PostgreSQL or MySQL to its topic, beside Debezium; [quick]
  *   npm run bench -- diskless         latency, requests and the start of a diskless node; [quick]
  *   npm run bench -- tiered           what segments in an object store cost, beside Apache Kafka; [quick]
  *   npm run bench -- lake             what a record costs from its topic to its table, beside Iceberg's sink; [quick]

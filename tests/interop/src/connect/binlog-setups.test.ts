@@ -3,9 +3,12 @@
  * `SAMSA_CASES` selects cases by a regular expression.
  */
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { test } from "node:test";
+import { promisify } from "node:util";
 import { Kafka } from "@samsa/client";
 import type { RowDataPacket } from "mysql2/promise";
+import { samsaCommand } from "../targets.ts";
 import { BinlogServer, flavor, mysqlVersion } from "./binlog-server.ts";
 import { type Cases, type Fields, keyed, numbers, resetBinlog, Shop } from "./binlog-shop.ts";
 import { eventuallyEquals, statusOf } from "./conditions.ts";
@@ -252,7 +255,8 @@ const cases: Cases = {
     );
     const envelopes = await shop.envelopes("t");
     await shop.stop();
-    await shop.request("POST", "snapshots", { table: "requested.t" });
+    const command = samsaCommand(["connect", "snapshot", shop.name, "requested.t", "--url", services.worker.url]);
+    assert.match((await promisify(execFile)(...command)).stdout, /is requested\. It begins after connect resume/);
     await shop.request("PUT", "resume");
     const operations = (): string => envelopes.map(({ op }) => op).join("");
     // The last rows are changed before the snapshot reads them.

@@ -126,7 +126,16 @@ export class CommittedTransactions {
     for await (const each of group.events ?? this.#groups.reread(group)) {
       while ((undone[range]?.[1] ?? each.number) < each.number) range++;
       const isUndone = (undone[range]?.[0] ?? Number.POSITIVE_INFINITY) <= each.number;
-      yield { ...each, gtid, writer, file: start.file, isPrepared, isUndone };
+      yield {
+        event: each.event,
+        number: each.number,
+        pos: each.pos,
+        gtid,
+        writer,
+        file: start.file,
+        isPrepared,
+        isUndone,
+      };
     }
   }
 }

@@ -29,6 +29,8 @@ const partialJson =
 
 interface MappedTable {
   readonly table: TableName;
+  /** That of its table map, as the server has sent it. */
+  readonly body: Buffer;
   /** Why its rows cannot be decoded. */
   readonly problem: string | undefined;
 }
@@ -48,7 +50,7 @@ export class MysqlEventDecoder {
     this.#checksumBytes = checksumBytes;
   }
 
-  /** Changes a packet before the library decodes it. Returns the packet as it was. */
+  /** Changes a packet before the library decodes it. Returns the packet as `decode` needs it. */
   mask(packet: Buffer): Buffer {
     const code = packet.readUInt8(codeAt);
     if (code === tableMap) return this.#maskTableMap(packet);
@@ -99,16 +101,20 @@ export class MysqlEventDecoder {
   }
 
   #maskTableMap(packet: Buffer): Buffer {
-    const { table, types, hasColumnNames } = readTableMapHead(
-      packet.subarray(bodyAt, packet.length - this.#checksumBytes),
-    );
+    const body = packet.subarray(bodyAt, packet.length - this.#checksumBytes);
+    // Each statement repeats the map of its table, and decoding that costs more than decoding its rows.
+    if (this.#tableOf(packet)?.body.equals(body) === true) {
+      packet[codeAt] = ignorable;
+      return packet;
+    }
+    const { table, types, hasColumnNames } = readTableMapHead(body);
     const unknownType = types.find((type) => !decodedTypes.has(type));
     const problem = !hasColumnNames
       ? "do not name their columns. SET PERSIST binlog_row_metadata = 'FULL'; changes that for new changes"
       : unknownType === undefined
         ? undefined
         : `have a column of the unknown type ${unknownType}`;
-    this.#tables.set(packet.readUIntLE(bodyAt, tableIdBytes), { table, problem });
+    this.#tables.set(packet.readUIntLE(bodyAt, tableIdBytes), { table, problem, body: Buffer.from(body) });
     if (problem !== undefined) return ignored(packet);
     if (!types.includes(vectorType)) return packet;
     // A vector is logged like a blob.

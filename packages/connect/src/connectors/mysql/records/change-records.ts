@@ -152,23 +152,28 @@ function written(
   settings: RecordSettings,
 ): Row | null {
   if (row === null || (periodEnd !== undefined && !openEnds.has(row[periodEnd]))) return null;
-  return Object.fromEntries(
-    columns.flatMap(({ name, codec }) => {
-      if (codec === undefined) return [];
-      const value = row[name];
-      const read = value === null || value === undefined ? null : codec.read(value);
-      const difference = codec.differenceOf?.(read, value);
-      if (difference !== undefined) settings.addDifference(`Values of ${database}.${table}.${name} ${difference}.`);
-      return [[name, read]];
-    }),
-  );
+  const result: Record<string, unknown> = {};
+  for (const { name, codec } of columns) {
+    if (codec === undefined) continue;
+    const value = row[name];
+    const read = value === null || value === undefined ? null : codec.read(value);
+    const difference = codec.differenceOf?.(read, value);
+    if (difference !== undefined) settings.addDifference(`Values of ${database}.${table}.${name} ${difference}.`);
+    setField(result, name, read);
+  }
+  return result;
+}
+
+/** Several times faster than `Object.fromEntries`. */
+function setField(row: Record<string, unknown>, name: string, value: unknown): void {
+  if (name === "__proto__") Object.defineProperty(row, name, { value, enumerable: true });
+  else row[name] = value;
 }
 
 function keyOf({ keySchema }: TableMapping, row: Row): { schema: TableMapping["keySchema"]; value: Row } {
-  return {
-    schema: keySchema,
-    value: Object.fromEntries((keySchema?.fields ?? []).map(({ field }) => [field, row[field]])),
-  };
+  const value: Record<string, unknown> = {};
+  for (const { field } of keySchema?.fields ?? []) setField(value, field, row[field]);
+  return { schema: keySchema, value };
 }
 
 function keyText(shape: TableMapping, row: Row): string {
