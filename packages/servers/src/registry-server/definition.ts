@@ -1,6 +1,7 @@
 /** The schema registry of a node. */
 import { defineServer, missingServerIfTopicExists } from "../definition/define-server.ts";
 import { passwordAccess } from "../definition/password-access.ts";
+import { peerKeyOf } from "./peer-token.ts";
 
 export const registryServer = defineServer({
   name: "registry",
@@ -10,7 +11,7 @@ export const registryServer = defineServer({
   defaultPort: 8081,
   flag: "also start a schema registry for clients of Confluent's",
   actsAsNode: true,
-  settings: () => ({}),
+  settings: (properties) => ({ peerKey: peerKeyOf(properties) }),
   access: passwordAccess("registry", "run samsa registry --command-config FILE, which uses a single user"),
   missing: missingServerIfTopicExists(
     "_schemas",

@@ -3,11 +3,15 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import type { FastifyRequest } from "fastify";
 import { authenticateRequest } from "../http-security/authenticate-request.ts";
 import type { ForwardedUser } from "../http-security/forward-request.ts";
+import { isLoopback } from "../http-security/open-listener.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
+import { peerTokenFor } from "./peer-token.ts";
 import { allPermissions, type Permissions, permissionsOf } from "./permissions.ts";
 
-interface RegistrySession extends Disposable, ForwardedUser {
+interface RegistrySession extends Disposable {
   readonly permissions: Permissions;
+  /** For a request that is forwarded to the registry with this URL. */
+  userAt?(primaryUrl: string): ForwardedUser;
 }
 
 /** Another server of the same node. It has checked what its users may do. */
@@ -15,6 +19,10 @@ export interface SiblingServer {
   readonly token: string;
   /** The node's own login, as other registries take it; undefined if the node has none with a password. */
   readonly authorization: string | undefined;
+  /** For logins between the registries of nodes without a password. */
+  readonly peerKey: string | undefined;
+  /** The URL that this registry advertises; undefined until it has joined the others. */
+  ownUrl(): string | undefined;
 }
 
 /** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
@@ -28,20 +36,34 @@ export function createAuthenticator(
 ): Authenticator {
   if (sessions === undefined) return async () => ({ permissions: allPermissions, [Symbol.dispose]: () => {} });
   return async (request) => {
-    if (sibling !== undefined && isSame(request.headers.authorization ?? "", `Bearer ${sibling.token}`))
+    if (sibling !== undefined && isNodeLogin(request.headers.authorization ?? "", sibling))
       return {
         permissions: allPermissions,
-        authorization: sibling.authorization ?? "",
+        userAt: (primaryUrl) => ({ authorization: nodeAuthorizationAt(primaryUrl, sibling) }),
         [Symbol.dispose]: () => {},
       };
     const session = await authenticateRequest(sessions, request);
     const { name, kafka } = session.user;
     return {
       permissions: permissionsOf(name, kafka, schemasTopic),
-      forwardedFor: session.forwardedFor,
+      userAt: () => ({ forwardedFor: session.forwardedFor }),
       [Symbol.dispose]: () => session[Symbol.dispose](),
     };
   };
+}
+
+/** Whether a request is from a server of this node, or was forwarded for one of another node. */
+function isNodeLogin(authorization: string, { token, peerKey, ownUrl }: SiblingServer): boolean {
+  const url = ownUrl();
+  const tokens = peerKey === undefined || url === undefined ? [token] : [token, peerTokenFor(peerKey, url)];
+  return tokens.some((each) => isSame(authorization, `Bearer ${each}`));
+}
+
+function nodeAuthorizationAt(primaryUrl: string, { authorization, peerKey }: SiblingServer): string {
+  if (authorization !== undefined) return authorization;
+  // A registry of Samsa that requires a login uses HTTPS, unless it is on this machine.
+  const isPrivate = primaryUrl.startsWith("https:") || isLoopback(URL.parse(primaryUrl)?.hostname ?? "");
+  return peerKey !== undefined && isPrivate ? `Bearer ${peerTokenFor(peerKey, primaryUrl)}` : "";
 }
 
 /** Takes the same time wherever the texts differ. */

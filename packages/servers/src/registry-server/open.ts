@@ -1,25 +1,30 @@
 /** Opens the schema registry: reads all schemas, and joins the other registries of the cluster once it listens. */
 import type { KafkaOptions } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
-import { openRegistry, RegistryError } from "@samsa/registry/server";
+import { openRegistry, RegistryError, urlOf } from "@samsa/registry/server";
 import { listenAt } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
 import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
 import { advertisedHost } from "../settings/machine-name.ts";
-import { createAuthenticator, type SiblingServer } from "./login.ts";
+import { createAuthenticator } from "./login.ts";
 import { registryProperties } from "./registry-properties.ts";
 import { createRegistryServer } from "./server.ts";
 
 export async function open(
   { world, host, own, sessions, certificate, node, http }: ServerContext,
-  options: Pick<ServerCommandOptions, "commandConfig" | "endpoint">,
+  options: Pick<ServerCommandOptions, "commandConfig" | "endpoint"> & { readonly peerKey?: string | undefined },
 ): Promise<OpenServer> {
   const endpoint = options.endpoint === undefined ? undefined : endpointIn(options.endpoint);
   const properties = registryProperties(options.commandConfig);
   const registry = await openRegistry({ ...own, ...properties, logger: world.logger }).catch((error: unknown) => {
     throw error instanceof RegistryError ? new StartError(error.message, { cause: error }) : error;
   });
-  const sibling = node?.siblingToken === undefined ? undefined : siblingOf(node.siblingToken, own);
+  let ownUrl: string | undefined;
+  const token = node?.siblingToken;
+  const sibling =
+    token === undefined
+      ? undefined
+      : { token, authorization: basicAuthorizationOf(own), peerKey: options.peerKey, ownUrl: () => ownUrl };
   const server = createRegistryServer({
     ...http,
     registry,
@@ -28,11 +33,13 @@ export async function open(
   return {
     listen: (address) => listenAt(server, address),
     async ready(port) {
-      registry.join({
+      const address = {
         scheme: certificate === undefined ? "http" : "https",
         host: endpoint?.host ?? (await advertisedHost(host)),
         port: endpoint?.port ?? port,
-      });
+      } as const;
+      ownUrl = urlOf(address);
+      registry.join(address);
       return { message: "The schema registry is ready", topic: properties.topic, signIn: sessions !== undefined };
     },
     async close() {
@@ -42,10 +49,9 @@ export async function open(
   };
 }
 
-function siblingOf(token: string, { sasl }: KafkaOptions): SiblingServer {
+function basicAuthorizationOf({ sasl }: KafkaOptions): string | undefined {
   const login = sasl !== undefined && "username" in sasl ? `${sasl.username}:${sasl.password}` : undefined;
-  const authorization = login === undefined ? undefined : `Basic ${Buffer.from(login).toString("base64")}`;
-  return { token, authorization };
+  return login === undefined ? undefined : `Basic ${Buffer.from(login).toString("base64")}`;
 }
 
 /** Throws `StartError` if the text is no address. */

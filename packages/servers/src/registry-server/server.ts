@@ -1,7 +1,7 @@
 /** The HTTP API of Confluent's registry in front of a registry. */
 
 import { messageOf } from "@samsa/env";
-import { NotPrimaryError, type Registry, RegistryError } from "@samsa/registry/server";
+import { NotPrimaryError, type Registry, RegistryError, urlOf } from "@samsa/registry/server";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
 import { RegistryCall } from "./call.ts";
@@ -57,7 +57,8 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
       throw new RegistryError(50003, "The registries disagree about their leader. Try again in a few seconds.");
     const tls = certificate && (() => certificate.clientTls);
     const how = { tls, timeoutMs: limits.forwardedMsMax };
-    const { status, body, offset } = await forward(request, textOf(request), primary, how, sessionOf(request));
+    const user = sessionOf(request).userAt?.(urlOf(primary));
+    const { status, body, offset } = await forward(request, textOf(request), primary, how, user);
     // Whoever registers a schema here finds it here.
     if (offset !== undefined) await registry.caughtUp(offset);
     reply.code(status);

@@ -1,0 +1,35 @@
+/** Logins between the registries of two nodes that have certificates instead of passwords. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { FastifyRequest } from "fastify";
+import type { UserSessions } from "../http-security/user-sessions.ts";
+import { createAuthenticator } from "./login.ts";
+import { peerKeyOf } from "./peer-token.ts";
+import { allPermissions } from "./permissions.ts";
+
+const primaryUrl = "https://node-1:8081";
+
+function registryAt(url: string, secret: string) {
+  const peerKey = peerKeyOf(new Map([["delegation.token.secret.key", secret]]));
+  const sibling = { token: `token of ${url}`, authorization: undefined, peerKey, ownUrl: () => url };
+  const authenticate = createAuthenticator({} as UserSessions, "_schemas", sibling);
+  return (authorization = `Bearer ${sibling.token}`) => authenticate({ headers: { authorization } } as FastifyRequest);
+}
+
+async function forwardedLogin(secret: string, to: string): Promise<string> {
+  using session = await registryAt("https://node-2:8081", secret)();
+  return session.userAt?.(to).authorization ?? assert.fail("the node's own token would be forwarded");
+}
+
+test("the primary registry accepts a change that is forwarded for a server of a node without a password", async () => {
+  using session = await registryAt(primaryUrl, "shared")(await forwardedLogin("shared", primaryUrl));
+  assert.equal(session.permissions, allPermissions);
+});
+
+test("a forwarded token is rejected with another secret or at another registry, and is not sent unencrypted", async () => {
+  const primary = registryAt(primaryUrl, "shared");
+  await assert.rejects(primary(await forwardedLogin("other", primaryUrl)), /Log in/);
+  await assert.rejects(primary(await forwardedLogin("shared", "https://node-3:8081")), /Log in/);
+  assert.equal(await forwardedLogin("shared", "http://node-1:8081"), "");
+  assert.equal(await forwardedLogin("", primaryUrl), "");
+});
