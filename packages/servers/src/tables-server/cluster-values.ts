@@ -4,7 +4,7 @@
  */
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { ServerNotFoundError, serverKinds, waitForServer } from "@samsa/commands/servers";
-import { messageOf, type World } from "@samsa/env";
+import { messageOf, silentLogger, type World } from "@samsa/env";
 import { LakeError, registryValues, type ValueReader } from "@samsa/lake";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import { SchemaStore } from "@samsa/registry/values";
@@ -23,11 +23,14 @@ export function configuredRegistry(
   own: SiblingServer | undefined,
 ): RegistryOptions | undefined {
   if (url === undefined) return own && registryOptionsOf(own);
+  if (own === undefined) return { url };
   const originOf = (text: string) => URL.parse(text)?.origin.replace("//localhost", "//127.0.0.1");
-  const isOwn = own !== undefined && [own.url, own.publicUrl].some((each) => originOf(each) === originOf(url));
-  if (!isOwn) return { url };
+  const ownOrigins = [own.url, own.publicUrl].map(originOf);
+  // The setting may be a list, and its URLs may omit the scheme.
+  const named = registrySettings({ url }, silentLogger).urls.find(({ href }) => ownOrigins.includes(originOf(href)));
+  if (named === undefined) return { url };
   // The path may name a context, which has its own ids.
-  return { ...registryOptionsOf(own), url: own.url + new URL(url).pathname.replace(/\/+$/, "") };
+  return { ...registryOptionsOf(own), url: own.url + named.pathname.replace(/\/$/, "") };
 }
 
 export function valueReaderForRegistry(options: RegistryOptions, world: World): ValueReader {
