@@ -223,7 +223,7 @@ export class ConnectorRunner {
       await unlessAborted(late.signal, configuration.connector.remove({ ...context, offsetOf }), noEnd);
     } catch (error) {
       this.#logger.warn(
-        `The connector is deleted, but has not cleaned up: ${configuration.hide(messageWithCauses(error))}`,
+        `The connector was deleted, but its cleanup failed: ${configuration.hide(messageWithCauses(error))}`,
       );
     } finally {
       timer.cancel();

@@ -18,15 +18,15 @@ import type { TransactionalCommits } from "../common/offsets.ts";
 import { translated } from "../common/translated-errors.ts";
 import type { Session } from "../connection/session.ts";
 import { assignmentOf, assignorOf } from "./assigners.ts";
+import { AssignmentFetcher, type AssignmentFetcherOptions } from "./assignment-fetcher.ts";
 import { handleBatch } from "./batch-handling.ts";
 import type { GroupSettings, RunSettings } from "./consumer-settings.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import { type AssignedPartition, Generation } from "./generation.ts";
 import { Heartbeats } from "./heartbeats.ts";
-import { PartitionFeed, type PartitionFeedOptions } from "./partition-feed.ts";
 import { PausedTopics } from "./paused-topics.ts";
 
-export interface GroupRunOptions extends Pick<PartitionFeedOptions, "topics" | "firstPositions"> {
+export interface GroupRunOptions extends Pick<AssignmentFetcherOptions, "topics" | "firstPositions"> {
   readonly session: Session;
   readonly events: Emitter<EventsOfConsumer>;
   readonly logger: Logger;
@@ -53,7 +53,7 @@ export class GroupRun {
   readonly #started = Promise.withResolvers<void>();
   #isStarted = false;
   #positionsTimer: NodeJS.Timeout | undefined;
-  #member: { readonly membership: Membership; readonly feed: PartitionFeed; leave(): Promise<void> } | undefined;
+  #member: { readonly membership: Membership; readonly fetcher: AssignmentFetcher; leave(): Promise<void> } | undefined;
   #generation: Generation | undefined;
   #joiningSinceMs = Date.now();
 
@@ -64,7 +64,7 @@ export class GroupRun {
       concurrency: options.run.concurrency,
       retry: options.session.retry,
       jobOf: (partition) => this.#jobOf(partition),
-      progressed: () => this.#member?.feed.wake(),
+      progressed: () => this.#member?.fetcher.wake(),
       doubted: () => this.#member?.membership.hurry(),
       crashed: (error) => this.#fail(error),
     });
@@ -106,7 +106,7 @@ export class GroupRun {
       partition.isPaused = this.#paused.has(partition.topic, partition.partition);
       if (partition.hasReady) this.#dispatcher.add(partition);
     }
-    this.#member?.feed.wake();
+    this.#member?.fetcher.wake();
   }
 
   paused(): TopicPartitions[] {
@@ -130,9 +130,9 @@ export class GroupRun {
     if (!this.#isRunning) return;
     events.emit("CONNECT");
     if (!this.#isRunning) return;
-    const { membership, feed } = this.#createMember(client);
+    const { membership, fetcher } = this.#createMember(client);
     commits.add(this.#transactionCommitted);
-    await feed.start(this.#ending.signal);
+    await fetcher.start(this.#ending.signal);
     if (!this.#isRunning) return;
     membership.start({
       joined: (join) => this.#joined(join),
@@ -144,7 +144,7 @@ export class GroupRun {
     });
   }
 
-  #createMember(client: Client): { readonly membership: Membership; readonly feed: PartitionFeed } {
+  #createMember(client: Client): { readonly membership: Membership; readonly fetcher: AssignmentFetcher } {
     const { group, run, topics, assigners } = this.#options;
     const names = [...topics.keys()];
     const from = Object.fromEntries(names.map((name) => [name, topics.get(name) ? "earliest" : "latest"] as const));
@@ -153,7 +153,7 @@ export class GroupRun {
       { ...context, groupId: group.group, topics: new SubscribedTopics(names, context.logger) },
       assigners.map((assigner) => assignorOf(assigner, names)),
     );
-    const feed = new PartitionFeed({
+    const fetcher = new AssignmentFetcher({
       ...this.#options,
       context,
       generation: () => this.#generation,
@@ -163,12 +163,12 @@ export class GroupRun {
       positioned: () => this.#endStart(),
     });
     const leave = async (): Promise<void> => {
-      feed.close();
+      fetcher.close();
       if (this.#generation?.state === "active") await this.#revoke();
       await membership.leave(new Deadline(context.cluster.world.clock, leaveMsMax));
       context.closed();
     };
-    this.#member = { membership, feed, leave };
+    this.#member = { membership, fetcher, leave };
     return this.#member;
   }
 

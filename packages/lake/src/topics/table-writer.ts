@@ -223,7 +223,7 @@ export class TableWriter {
   #emptyReadError(behind: PartitionPositions): Error {
     const [partition, position] = behind.entries().next().value ?? [];
     return new Error(
-      `The broker returns no records of ${this.#options.topic}-${partition} at offset ${position?.offset}, although the partition has some. If they are in remote storage, it is not available: the broker's log has the cause.`,
+      `The broker returns no records of ${this.#options.topic}-${partition} at offset ${position?.offset}, which is below the end offset. Remote storage may be unavailable; see the broker's log.`,
     );
   }
 

@@ -39,7 +39,13 @@ test("samsa.tables.registry takes precedence over the node's registry, which alo
   const url = "http://127.0.0.1:8081";
   const own = { url, publicUrl: "http://node-1:8081", token: "secret", tls: () => undefined, isListening: () => true };
   assert.deepEqual(configuredRegistry("http://other:8081", own), { url: "http://other:8081" });
-  for (const setting of [undefined, "http://node-1:8081/", "http://localhost:8081", "localhost:8081", "other:8081,node-1"])
+  for (const setting of [
+    undefined,
+    "http://node-1:8081/",
+    "http://localhost:8081",
+    "localhost:8081",
+    "other:8081,node-1",
+  ])
     assert.deepEqual(configuredRegistry(setting, own), { url, token: "secret" });
   assert.equal(configuredRegistry(undefined, undefined), undefined);
   const inContext = configuredRegistry("http://localhost:8081/contexts/.team/", own);

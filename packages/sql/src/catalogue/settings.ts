@@ -93,7 +93,7 @@ export function hasTableScans(properties: ReadonlyMap<string, string>): boolean 
 }
 
 /** Whether the results of new queries have the header `samsa.types`. */
-export function hasTypesHeader(properties: ReadonlyMap<string, string>): boolean {
+export function isTypesHeaderEnabled(properties: ReadonlyMap<string, string>): boolean {
   return settingOf(properties, typesHeader) === "true";
 }
 

@@ -19,7 +19,7 @@ import { compileLike } from "./like.ts";
 import { compileLiteral, compileNumber } from "./literals.ts";
 import { compileAnd, compileCondition, compileNot, compileOr } from "./logic.ts";
 import { referencesColumn } from "./mentions.ts";
-import { reportingNullOperands, takesNull } from "./null-operands.ts";
+import { reportingNullOperands, toleratesNullOperands } from "./null-operands.ts";
 import type { Scope } from "./scope.ts";
 
 export function compile(expression: Expression, scope: Scope, context: CompileContext): CompiledExpression {
@@ -52,7 +52,7 @@ class ScopedCompiler implements Compiler {
     const slot = referencesColumn(expression, this.#variables) ? undefined : this.#scope.known(expression);
     if (slot === undefined) {
       const compiled = this.#compileParts(expression);
-      return takesNull(expression) ? reportingNullOperands(compiled) : compiled;
+      return toleratesNullOperands(expression) ? reportingNullOperands(compiled) : compiled;
     }
     const { index, type } = slot;
     return { type, evaluate: (row) => row[index] ?? null };

@@ -18,7 +18,7 @@ const typesThatTakeNull: ReadonlySet<Expression["type"]> = new Set([
 ] as const);
 
 /** Whether the node can have a value although one of its parts is NULL. Calls, CASE and IN report that themselves. */
-export function takesNull(node: Expression): boolean {
+export function toleratesNullOperands(node: Expression): boolean {
   return typesThatTakeNull.has(node.type) || (node.type === "infix" && node.operator === "OR");
 }
 

@@ -2,7 +2,7 @@
 import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
 import { sourcesOf } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { hasTypesHeader, offsetResetOf } from "../catalogue/settings.ts";
+import { isTypesHeaderEnabled, offsetResetOf } from "../catalogue/settings.ts";
 import { hasSchema } from "../formats/format-of.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
@@ -49,7 +49,7 @@ export function queryGraph(query: PersistentQuery, target: Source, log: Processi
     nameOf: processorNameGenerator(),
   };
   const flow = buildGraph(isKeeper ? plan.step.from : plan.step, context);
-  const header = version > 2 && hasTypesHeader(properties) ? typesHeaderOf(target) : undefined;
+  const header = version > 2 && isTypesHeaderEnabled(properties) ? typesHeaderOf(target) : undefined;
   if (!isKeeper) writeRows(target, flow, { time, header }, context);
   return { builder, rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined };
 }

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { chainedOperatorsMax, depthMax, statementsMax, textLengthMax } from "./limits.ts";
 import { printStatement } from "./print-statement.ts";
-import { anyStatement } from "./random-trees.ts";
+import { arbitraryStatement } from "./random-trees.ts";
 import { parseStatements } from "./read-statements.ts";
 import { SqlError } from "./sql-error.ts";
 import type { Statement } from "./statement.ts";
@@ -37,7 +37,7 @@ function errorOf(text: string): SqlError | undefined {
 }
 
 test("a random syntax tree round-trips through printing and parsing", () => {
-  const property = fc.property(anyStatement, (tree) => {
+  const property = fc.property(arbitraryStatement, (tree) => {
     const printed = printStatement(tree);
     const read = parseOne(printed);
     assert.deepEqual(withoutRanges(read), withoutRanges(tree), printed);
@@ -69,7 +69,7 @@ test("a corrupted statement either parses or fails with a position in its text",
     minLength: 1,
     maxLength: 4,
   });
-  const property = fc.property(anyStatement, damages, (tree, changes) => {
+  const property = fc.property(arbitraryStatement, damages, (tree, changes) => {
     let text = printStatement(tree);
     for (const [where, length, piece] of changes) {
       const start = Math.floor(where * text.length);

@@ -233,7 +233,7 @@ const plainStatement = fc.oneof(
   fc.record({ type: fc.constant("spool"), path: fc.oneof(text, fc.constant("OFF")), at }),
 ) as Arbitrary<Statement>;
 
-export const anyStatement: Arbitrary<Statement> = fc.oneof(
+export const arbitraryStatement: Arbitrary<Statement> = fc.oneof(
   { weight: 9, arbitrary: plainStatement },
   { weight: 1, arbitrary: fc.record({ type: fc.constant("explain"), what: plainStatement, at }) },
 );

@@ -63,7 +63,7 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"] as const) {
   });
 }
 
-test("JSON_SR reports a renamed property, but not an optional or an unlisted one", async (context) => {
+test("a JSON_SR query warns of a property renamed in the schema, but not of one that a record omits or adds", async (context) => {
   const service = await open(context, "STREAM t (n INT, x INT)", "VALUE_FORMAT = 'JSON_SR'");
   const write = async (properties: object, plain: object) =>
     reasonsAfter(service, null, (await serializerOf(service, "t-value", "JSON", jsonObject(properties)))(plain));

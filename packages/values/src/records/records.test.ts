@@ -58,7 +58,7 @@ test("source.columns gives column types by position, unless a column name is a n
   assert.equal(rowTypeOfSourceColumns({ source, after: { a: 1, 2024: 2, c: 3 } }), undefined);
 });
 
-test("RowReader gives the same cells for JSON bytes and objects, and a value that does not fit affects only its cell", () => {
+test("RowReader returns the same column values for JSON bytes and objects, and a type mismatch affects only its column", () => {
   const from = parseColumns("id int64, price decimal(9,2) as text, note string, skipped date");
   const to = parseColumns("ID int64, PRICE decimal(9,2), NOTE string, extra string");
   const reader = new RowReader(from, to, { isPlaceholder: placeholderPredicate() });

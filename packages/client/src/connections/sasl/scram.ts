@@ -34,7 +34,8 @@ export async function deriveSaltedPassword(
 
 export function scram({ mechanism, username, password, tokenAuth }: PasswordLogin): SaslConversation {
   // Browsers have it only where nobody can change the page on its way.
-  if (webcrypto.subtle === undefined) throw failed("in a web page it requires https:// or localhost");
+  if (webcrypto.subtle === undefined)
+    throw failed("SCRAM needs the Web Crypto API, which browsers only provide on https:// or localhost");
   const hash = mechanism === "SCRAM-SHA-512" ? "SHA-512" : "SHA-256";
   const nonce = Buffer.from(webcrypto.getRandomValues(new Uint8Array(nonceBytes))).toString("base64");
   const extension = tokenAuth === true ? ",tokenauth=true" : "";

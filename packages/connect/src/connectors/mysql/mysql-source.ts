@@ -2,7 +2,7 @@
 import { type SourceContext, source } from "../../connector/index.ts";
 import { checkSnapshotRequest, validateSettings } from "./checks.ts";
 import { Database } from "./database.ts";
-import { readDatabase } from "./reading/database-reading.ts";
+import { readSnapshotAndBinlog } from "./reading/database-reading.ts";
 import { addressOf, type Flavor, productNames, settingDefinitions, settingRules } from "./settings.ts";
 
 export const binlogSource = (flavor: Flavor, version: string) =>
@@ -20,6 +20,6 @@ export const binlogSource = (flavor: Flavor, version: string) =>
     },
     async *read(context: SourceContext<typeof settingDefinitions>) {
       await using database = await Database.open(addressOf(context.config), flavor);
-      yield* readDatabase(context, database, version);
+      yield* readSnapshotAndBinlog(context, database, version);
     },
   });

@@ -123,7 +123,7 @@ test("a GTID set of MySQL grows with tags, and a file position never becomes an 
   assert.equal(hasMoreGtids(`${uuid}:1`, emptyGtidSet), true);
 });
 
-test("an offset within a transaction of MySQL has Debezium's fields, and Samsa resumes by its own row count", () => {
+test("a MySQL source offset within a transaction has Debezium's event and row, and the count of rows to skip on resume", () => {
   const position = { ...initialPosition({ file: "binlog.000001", pos: 4, gtids: emptyGtidSet }), rows: 5 };
   const offset = offsetOf({ ...position, forDebezium: { event: 4, row: 2 } }, 0);
   assert.deepEqual([offset.event, offset.row, offset.gtids], [4, 2, ""]);

@@ -21,7 +21,7 @@ const framePixels = 14;
 const namesMax = 2;
 
 /** Omits the notes if more labels fit without them. */
-export function labelsOf(places: readonly CursorPosition[], width: number): CursorLabel[] {
+export function layOutCursorLabels(places: readonly CursorPosition[], width: number): CursorLabel[] {
   const labels = joined(places, width);
   if (labels.length === places.length) return labels;
   const short = joined(

@@ -1,5 +1,5 @@
 /** One log of a view: its name, the space for its strip, its cursor labels, and its facts. */
-import { type CursorLabel, colorDotsMax, labelsOf } from "./cursor-labels.ts";
+import { type CursorLabel, colorDotsMax, layOutCursorLabels } from "./cursor-labels.ts";
 import type { DrawnLog, NewRecordsHighlight } from "./draw-log.ts";
 import { offsetToX, type Scale } from "./scale.ts";
 import type { CursorViewModel, LogViewModel } from "./shown-log.ts";
@@ -80,7 +80,7 @@ export class LogRow {
       cursor,
       place: Math.min(scale.width, Math.max(0, offsetToX(Math.min(cursor.offset, end), scale, { start, end }))),
     }));
-    const labels = labelsOf(places, scale.width);
+    const labels = layOutCursorLabels(places, scale.width);
     // Elements are only replaced if their texts change, so a label can be clicked while its log moves.
     const shown = JSON.stringify(labels.map(({ cursors: those, text }) => [text, those.map(({ id }) => id)]));
     if (shown !== this.#labelsShown) this.#labels.replaceChildren(...labels.map((label) => this.#labelOf(label)));

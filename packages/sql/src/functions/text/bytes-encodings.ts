@@ -10,17 +10,17 @@ const encodings = new Map<string, { read: (text: string) => Uint8Array; write: (
   ["base64", { read: readBase64, write: (bytes) => bytes.toString("base64") }],
 ]);
 
-export function encodeText(bytes: Uint8Array, encoding: string): string {
+export function bytesToText(bytes: Uint8Array, encoding: string): string {
   return encodingOf(encoding).write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
 }
 
-export function readEncoded(text: string, encoding: string): Uint8Array {
+export function textToBytes(text: string, encoding: string): Uint8Array {
   return encodingOf(encoding).read(text);
 }
 
 /** Formats 16 bytes as `237e9877-e79b-42d4-a765-321741963000`. */
 export function uuidText(bytes: Uint8Array): string {
-  const hex = encodeText(bytes, "hex");
+  const hex = bytesToText(bytes, "hex");
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
 }
 

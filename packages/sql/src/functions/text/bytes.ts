@@ -3,7 +3,7 @@ import { integerOf } from "@samsa/values";
 import { reportMisfit } from "../../values/misfits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
-import { encodeText, readEncoded } from "./bytes-encodings.ts";
+import { bytesToText, textToBytes } from "./bytes-encodings.ts";
 
 export const bytesFunctions: readonly SqlFunction[] = [
   ...number("INT_FROM_BYTES", "INT", 4, (view, isLittle) => view.getInt32(0, isLittle)),
@@ -12,7 +12,7 @@ export const bytesFunctions: readonly SqlFunction[] = [
   scalar("FROM_BYTES", ["BYTES", "VARCHAR"], "VARCHAR", textOf, {
     description: "Encodes bytes as text, as hex, utf8, ascii or base64.",
   }),
-  scalar("TO_BYTES", ["VARCHAR", "VARCHAR"], "BYTES", readEncoded, {
+  scalar("TO_BYTES", ["VARCHAR", "VARCHAR"], "BYTES", textToBytes, {
     description: "Decodes a text in the encoding hex, utf8, ascii or base64 to bytes.",
   }),
 ];
@@ -41,6 +41,6 @@ function number(
 
 /** Hexadecimal digits are upper case here, and lower case in ENCODE. */
 function textOf(bytes: Uint8Array, encoding: string): string {
-  const text = encodeText(bytes, encoding);
+  const text = bytesToText(bytes, encoding);
   return encoding.toLowerCase() === "hex" ? text.toUpperCase() : text;
 }

@@ -5,7 +5,7 @@ import { mapOfEntries } from "../../values/maps.ts";
 import { reportMisfit } from "../../values/misfits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
-import { encodeText, readEncoded, uuidText } from "./bytes-encodings.ts";
+import { bytesToText, textToBytes, uuidText } from "./bytes-encodings.ts";
 
 export const textFunctions: readonly SqlFunction[] = [
   scalar("CHR", ["INT"], "VARCHAR", characterOf, {
@@ -18,7 +18,7 @@ export const textFunctions: readonly SqlFunction[] = [
     "ENCODE",
     ["VARCHAR", "VARCHAR", "VARCHAR"],
     "VARCHAR",
-    (text: string, from: string, to: string) => encodeText(readEncoded(text, from), to),
+    (text: string, from: string, to: string) => bytesToText(textToBytes(text, from), to),
     { description: "Converts a text from one encoding to another: hex, utf8, ascii or base64." },
   ),
   scalar("INITCAP", ["VARCHAR"], "VARCHAR", capitalizeWords, {

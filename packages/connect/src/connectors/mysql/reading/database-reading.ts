@@ -31,7 +31,11 @@ const heldBytesMax = 32 * 1024 * 1024;
 const pollMs = 100;
 
 /** `version`: the connector's, for the records. */
-export async function* readDatabase(context: MysqlSourceContext, database: Database, version: string): SourceBatches {
+export async function* readSnapshotAndBinlog(
+  context: MysqlSourceContext,
+  database: Database,
+  version: string,
+): SourceBatches {
   const stored = positionOf(context.offsetOf({ server: topicPrefixOf(context) }));
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   if (isSnapshotOnly && stored?.isInSnapshot === false) return;

@@ -13,7 +13,7 @@ import { specialOffset } from "../common/constants.ts";
 import type { Emitter } from "../common/events.ts";
 import type { AssignedPartition, Generation } from "./generation.ts";
 
-export interface PartitionFeedOptions {
+export interface AssignmentFetcherOptions {
   readonly context: ReturnType<Client["consumerContext"]>;
   readonly events: Emitter<EventsOfConsumer>;
   /** Whether each topic is read from its beginning. */
@@ -36,14 +36,14 @@ export interface PartitionFeedOptions {
 /** The client cuts a longer fetch, and with it the connection, when another partition is to be read. */
 const uncutWaitMs = 500;
 
-export class PartitionFeed {
-  readonly #options: PartitionFeedOptions;
+export class AssignmentFetcher {
+  readonly #options: AssignmentFetcherOptions;
   /** Undefined without `autoCommit`: a member that never commits would read them again after each rebalance. */
   readonly #newPartitions: NewPartitions | undefined;
   readonly #positions: Positions;
   readonly #fetcher: Fetcher;
 
-  constructor(options: PartitionFeedOptions) {
+  constructor(options: AssignmentFetcherOptions) {
     this.#options = options;
     const { context, events, topics, generation } = options;
     const assigned = (state: PartitionState) => state as AssignedPartition;
