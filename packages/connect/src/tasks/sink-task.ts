@@ -213,7 +213,7 @@ class SinkTask {
   readonly #topics: KnownTopics;
   readonly #types = new DeclaredTypesReader();
   readonly #keys: SinkKeys | undefined;
-  /** The topics whose loss in a converter is reported. */
+  /** The losses in a converter that are reported, each with its topic. */
   readonly #lossy = new Set<string>();
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
@@ -282,7 +282,8 @@ class SinkTask {
       const key = await converters.key.fromBytes(topic, consumed.key, header);
       stage = "VALUE_CONVERTER";
       const value = await converters.value.fromBytes(topic, consumed.value, header);
-      this.#reportLoss(topic, key.loss ?? value.loss);
+      this.#reportLoss(topic, key.loss);
+      this.#reportLoss(topic, value.loss);
       stage = "HEADER_CONVERTER";
       const headers: ConnectRecord["headers"][number][] = [];
       for (const { key, value } of consumed.headerList)
@@ -306,8 +307,11 @@ class SinkTask {
   }
 
   #reportLoss(topic: string, loss: string | undefined): void {
-    if (loss === undefined || this.#lossy.has(topic)) return;
-    this.#lossy.add(topic);
+    if (loss === undefined) return;
+    // An example can differ in each record.
+    const kind = `${topic} ${loss.split(", such as ")[0]}`;
+    if (this.#lossy.has(kind)) return;
+    this.#lossy.add(kind);
     this.#context.progress.problem(`The records of ${topic} are written without ${loss}.`);
   }
 

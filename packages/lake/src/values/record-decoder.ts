@@ -25,6 +25,7 @@ import {
   type FieldTypes,
   JsonText,
   plainValueOf,
+  UnfitValue,
 } from "../columns/decoded-record.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
 import { headerOf, headersText, jsonValue, keyText, textOrBytes } from "./json-values.ts";
@@ -107,20 +108,25 @@ export class RecordDecoder {
   }
 
   #valueOf(record: RawRecord): DecodedValue {
-    const { values, mapping, isLatest } = this.#options;
     try {
       const reference = schemaReferenceOf(record, "value");
-      const value = reference && values.decode(reference);
-      if (mapping === 2) return this.#withTypes(record, this.#read(record, value));
-      const decoded = value === undefined ? jsonValue(record.value, 1) : legacyMappingValue(value);
-      if (!isLatest) return decoded;
-      const read = value === undefined ? this.#payloadOf(decoded) : this.#read(record, value);
-      return { ...decoded, isPlaceholder: isDefaultPlaceholder, ...legacyChangeOf(record, read) };
+      const value = reference && this.#options.values.decode(reference);
+      const decoded = this.#mapped(record, value);
+      return value?.hasReplacedText === true ? withOriginalBytes(decoded, record) : decoded;
     } catch (error) {
       // The schema does not exist, or the value does not match it.
       const reason = messageOf(error);
       return { fields: undefined, text: () => ({ error: reason, value: textOrBytes(record.value ?? Buffer.of()) }) };
     }
+  }
+
+  #mapped(record: RawRecord, value: SchemaValue | undefined): DecodedValue {
+    const { mapping, isLatest } = this.#options;
+    if (mapping === 2) return this.#withTypes(record, this.#read(record, value));
+    const decoded = value === undefined ? jsonValue(record.value, 1) : legacyMappingValue(value);
+    if (!isLatest) return decoded;
+    const read = value === undefined ? this.#payloadOf(decoded) : this.#read(record, value);
+    return { ...decoded, isPlaceholder: isDefaultPlaceholder, ...legacyChangeOf(record, read) };
   }
 
   #read(record: RawRecord, value: SchemaValue | undefined): ReadValue {
@@ -174,7 +180,8 @@ export class RecordDecoder {
       const reference = keyReferenceOf(record, header);
       const value = reference && this.#options.values.decode(reference);
       const type = this.#keyTypes.get([header, value?.type], () => keyType(header, value?.type));
-      return { fields: keyFields(record.key, header, value), type };
+      const fields = keyFields(record.key, header, value);
+      return { fields: value?.hasReplacedText === true ? withUnfitText(fields) : fields, type };
     } catch {
       return undefined;
     }
@@ -192,6 +199,21 @@ export class RecordDecoder {
       return row && { envelope: "debezium", value: withKnownEncodings(row, after, this.#options.isLatest) };
     });
   }
+}
+
+/** For a value with invalid UTF-8. If no field of its row has that text, as with an envelope's `before`, the row is exact. */
+function withOriginalBytes(decoded: DecodedValue, { value }: RawRecord): DecodedValue {
+  const original = { base64: value?.toString("base64") };
+  if (decoded.fields === undefined) return { ...decoded, text: () => original };
+  const fields = withUnfitText(decoded.fields);
+  if (fields.values().some((each) => each instanceof UnfitValue)) fields.set("kafka_value", new UnfitValue(original));
+  return { ...decoded, fields };
+}
+
+/** The decoders do not say which strings were invalid, so each field with U+FFFD is a misfit. */
+function withUnfitText(fields: Fields): Map<string, unknown> {
+  const isReplaced = (value: unknown) => !(value instanceof UnfitValue) && printJson(value).includes("\ufffd");
+  return new Map(Array.from(fields, ([name, value]) => [name, isReplaced(value) ? new UnfitValue(value) : value]));
 }
 
 function keyReferenceOf(record: RawRecord, header: RecordTypes | undefined): SchemaReference | undefined {

@@ -103,6 +103,39 @@ test("a value whose schema is missing or does not match becomes a row with the e
   assert.match(String(rows[2]?.kafka_unfit), /the schema 2313 is not in the registry/);
 });
 
+const textSchemas = {
+  AVRO: avroRecord("A", { n: "int", s: "string", tags: { type: "array", items: "string" } }),
+  PROTOBUF: 'syntax = "proto2"; message A { optional int32 n = 1; optional string s = 2; repeated string tags = 3; }',
+};
+
+for (const format of ["AVRO", "PROTOBUF"] as const)
+  for (const mapping of [1, 2] as const)
+    test(`a string of ${format} with invalid UTF-8 is in kafka_unfit with the value's bytes, in mapping ${mapping}`, async () => {
+      const table = new MemoryTable({ mapping });
+      const encode = table.encoder(format, textSchemas[format]);
+      const invalid = [encode({ n: 1, s: "cafX", tags: ["a"] }), encode({ n: 2, s: "a", tags: ["cafX"] })];
+      for (const bytes of invalid) bytes[bytes.indexOf("X")] = 0xe9;
+      await table.send(...[...invalid, encode({ n: 3, s: "\ufffd", tags: [] })].map((value) => ({ value })));
+      const [first, second] = invalid.map((bytes) => ({ kafka_value: { base64: bytes.toString("base64") } }));
+      assert.deepEqual(
+        (await table.rows()).map(({ n, s, kafka_unfit: unfit }) => [n, s, unfit && JSON.parse(String(unfit))]),
+        [
+          [1, undefined, { s: "caf\ufffd", ...first }],
+          [2, "a", { tags: ["caf\ufffd"], ...second }],
+          [3, "\ufffd", undefined],
+        ],
+      );
+    });
+
+test("an Avro key with invalid UTF-8 is in kafka_unfit, and its bytes are in kafka_key", async () => {
+  const table = new MemoryTable();
+  const key = table.encoder("AVRO", avroRecord("K", { id: "string" }))({ id: "X" }).fill(0xe9, 6);
+  const headers = { "samsa.types": JSON.stringify({ topic: memoryTopic, key: "struct<id string>" }) };
+  await table.send({ key, value: '{"n":1}', headers });
+  const row = { n: 1, kafka_key: key.toString("base64"), kafka_unfit: '{"id":"\ufffd"}' };
+  assert.deepEqual(await table.rows("kafka_key"), [row]);
+});
+
 test("a recursive type is stored as JSON text from the first recursion on", async () => {
   const table = new MemoryTable();
   const encode = table.encoder("AVRO", avroRecord("Node", { n: "int", next: ["null", "Node"] }));

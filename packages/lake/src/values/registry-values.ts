@@ -1,7 +1,7 @@
 /** Keys and values with a schema in a registry: Avro, JSON Schema and Protobuf. */
 import { BoundedMap } from "@samsa/env";
 import { typeOfSchema } from "@samsa/registry/types";
-import { avroDecoder, decodeIndexes, protobufDecoders, type SchemaStore } from "@samsa/registry/values";
+import { avroDecoder, decodeIndexes, lastReplacedText, protobufDecoders, type SchemaStore } from "@samsa/registry/values";
 import type { SchemaValue, ValueReader } from "./value-reader.ts";
 
 /** After this time the table falls behind, and reports why. */
@@ -26,7 +26,11 @@ export function registryValues(schemas: Pick<SchemaStore, "get" | "load">): Valu
         : source.schemaType === "AVRO"
           ? avroDecoder(source, undefined)
           : protobufDecoders(source, undefined)(indexes);
-    const read: ReadValue = (bytes) => (codec ? { type, plain: codec.decode(bytes, 0) } : { type, json: bytes });
+    const read: ReadValue = (bytes) => {
+      if (codec === undefined) return { type, json: bytes };
+      const plain = codec.decode(bytes, 0);
+      return { type, plain, hasReplacedText: lastReplacedText() !== undefined };
+    };
     readers.set(name, read);
     return read;
   }

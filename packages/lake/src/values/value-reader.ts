@@ -9,7 +9,11 @@ import { headerOf } from "./json-values.ts";
 export type SchemaReference = ReturnType<typeof readSchemaPrefix>;
 
 /** The data of a JSON Schema stays in its bytes. */
-export type SchemaValue = { readonly type: AnnotatedType } & ({ readonly json: Buffer } | { readonly plain: unknown });
+export type SchemaValue = {
+  readonly type: AnnotatedType;
+  /** Whether invalid UTF-8 in a string of `plain` has become U+FFFD. */
+  readonly hasReplacedText?: boolean;
+} & ({ readonly json: Buffer } | { readonly plain: unknown });
 
 export interface ValueReader {
   /** Whether it decodes records whose schemas are in a registry. */

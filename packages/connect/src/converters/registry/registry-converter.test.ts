@@ -248,3 +248,17 @@ test("dropping a property unknown to the JSON Schema, or microseconds of Protobu
   assert.equal(await lossOf("protobuf", timed, [0, 10, 4, 16, 0xc0, 0x84, 0x3d]), undefined);
   assert.match(String(await lossOf("protobuf", timed, [0, 10, 2, 16, 1])), /digits of at below/);
 });
+
+test("invalid UTF-8 in a string of Avro or proto2 is reported, and a valid U+FFFD is not", async () => {
+  const avro = registry.add("latin-value", '"string"');
+  const raw = registry.add("raw-value", '"bytes"');
+  const text = 'syntax="proto2"; message M { optional string s = 1; }';
+  const proto2 = registry.add("proto2-value", text, { schemaType: "PROTOBUF" });
+  const lossOf = async (name: string, id: number, data: number[]) =>
+    (await converterNamed(name).fromBytes("latin", Buffer.from([0, 0, 0, 0, id, ...data]))).loss;
+  assert.match(String(await lossOf("avro", avro, [2, 0xe9])), /not valid UTF-8/);
+  assert.equal(await lossOf("avro", raw, [0xe9]), undefined);
+  assert.equal(await lossOf("avro", avro, [6, 0xef, 0xbf, 0xbd]), undefined);
+  assert.match(String(await lossOf("protobuf", proto2, [0, 10, 1, 0xe9])), /not valid UTF-8/);
+  assert.equal(await lossOf("protobuf", proto2, [0, 10, 3, 0xef, 0xbf, 0xbd]), undefined);
+});

@@ -3,7 +3,7 @@ import type { RecordOrigin, ValueType } from "@samsa/client";
 import { loggerOf } from "@samsa/client/internals";
 import { registrySettings as optionsOf, RegistryApi, type RegistryOptions } from "@samsa/registry/api";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
-import { decodeIndexes, readSchemaPrefix, registryValue, SchemaStore } from "@samsa/registry/values";
+import { decodeIndexes, lastReplacedText, readSchemaPrefix, registryValue, SchemaStore } from "@samsa/registry/values";
 import { parseLosslessJson } from "@samsa/values";
 import { memoize } from "../../connector/cached.ts";
 import type { Data } from "../../connector/index.ts";
@@ -53,9 +53,11 @@ export class RegistryConverter implements Converter {
     const { source } = this.#schemas.get(key);
     // The registry's own decoder rounds decimals to doubles.
     const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);
+    const isReplaced = source.schemaType !== "JSON" && lastReplacedText() !== undefined;
     const message = source.schemaType === "PROTOBUF" ? decodeIndexes(rest).indexes : undefined;
     const create = (): Reader => readerFor(typeOfSchema(source, message), source.schemaType === "JSON");
-    return memoize(this.#readers, `${key} ${message ?? ""}`, create)(plain);
+    const read = memoize(this.#readers, `${key} ${message ?? ""}`, create)(plain);
+    return isReplaced ? { ...read, loss: "the bytes of strings that are not valid UTF-8, which become U+FFFD" } : read;
   }
 }
 

@@ -3,6 +3,7 @@ import { parseAvro } from "../../schemas/avro/index.ts";
 import { incompatibilities } from "../../schemas/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
 import { type Decoder, describeValue, type Encoder, isBytes } from "../codec.ts";
+import { resetReplacedText } from "../replaced-text.ts";
 import { avscType } from "./library-types.ts";
 import { valueResolver } from "./resolved-values.ts";
 import { avscValueConverter } from "./written-values.ts";
@@ -46,5 +47,8 @@ const rawBytes: Encoder & Decoder = {
     if (!isBytes(value)) throw new Error(`the value is ${describeValue(value)}; the schema has bytes there`);
     return Buffer.concat([prefix, value]);
   },
-  decode: (bytes, start) => bytes.subarray(start),
+  decode(bytes, start) {
+    resetReplacedText();
+    return bytes.subarray(start);
+  },
 };

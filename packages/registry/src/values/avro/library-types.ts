@@ -2,10 +2,11 @@
  * The types of `avsc` that read and write the bytes of a schema. They know no defaults, aliases or other schemas, because
  * the library refuses some that are valid. Its longs, arrays, maps and records are corrected here.
  */
-import { isUtf8, setField } from "@samsa/values";
+import { setField } from "@samsa/values";
 import avsc from "avsc";
 import { type AvroType, fullName, isNamed, type NamedType } from "../../schemas/avro/avro-type.ts";
 import { branchName, isUnionWrapped } from "../../schemas/avro/plain-values.ts";
+import { recordReplacedText, resetReplacedText } from "../replaced-text.ts";
 
 export interface AvscType {
   /** Whether `avscName` has replaced a name of the schema. */
@@ -67,7 +68,7 @@ export function avscType(root: AvroType): AvscType {
     isRenamed,
     write: (value, bytes, start) => type.encode(value, bytes, start),
     read(bytes, start) {
-      replacedText = undefined;
+      resetReplacedText();
       stepsLeft = freeSteps + stepsPerByte * bytes.length;
       const { value, offset } = type.decode(bytes, start);
       if (offset < 0) throw new Error("the Avro data is truncated");
@@ -117,11 +118,6 @@ function blockLength(tap: Tap): number {
   return Math.abs(count);
 }
 
-let replacedText: string | undefined;
-
-/** A string of the last decoded value whose invalid UTF-8 has become U+FFFD, as in Java; undefined if it has none. */
-export const lastReplacedAvroText = (): string | undefined => replacedText;
-
 function readString(tap: Tap): string {
   const start = tap.pos;
   const text = tap.readString();
@@ -129,7 +125,7 @@ function readString(tap: Tap): string {
   const end = tap.pos;
   tap.pos = start;
   tap.skipLong();
-  if (!isUtf8(tap.buf.subarray(tap.pos, end))) replacedText = text;
+  recordReplacedText(text, tap.buf.subarray(tap.pos, end));
   tap.pos = end;
   return text;
 }

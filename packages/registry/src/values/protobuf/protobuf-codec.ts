@@ -9,6 +9,7 @@ import {
 } from "../../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
 import type { Decoder, Encoder } from "../codec.ts";
+import { recordReplacedText, resetReplacedText } from "../replaced-text.ts";
 import { fromProtobufMessage, toProtobufMessage } from "./protobuf-fields.ts";
 
 export interface ProtobufEncoder extends Encoder {
@@ -60,10 +61,23 @@ export function protobufDecoders(
     return {
       decode(bytes, start) {
         fieldsLeft = fieldsMax;
-        return fromProtobufMessage(as, as.decode(bytes.subarray(start)));
+        resetReplacedText();
+        return fromProtobufMessage(as, as.decode(new CheckedReader(bytes.subarray(start))));
       },
     };
   };
+}
+
+/** The library refuses invalid UTF-8 in proto3, and calls `string` only where it does not. */
+class CheckedReader extends protobuf.BufferReader {
+  override string(): string {
+    const start = this.pos;
+    const text = super.string();
+    if (!text.includes("\ufffd")) return text;
+    this.pos = start;
+    recordReplacedText(text, Buffer.from(this.bytes()));
+    return text;
+  }
 }
 
 /** For one record. An empty message takes two bytes, and its value has all fields of its type. */

@@ -5,7 +5,7 @@ import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
 import {
   avroDecoder,
   decodeIndexes,
-  lastReplacedAvroText,
+  lastReplacedText,
   protobufDecoders,
   readSchemaPrefix,
   type StoredSchema,
@@ -58,7 +58,7 @@ export function schemaDocument(
   const message = schemaType === "PROTOBUF" ? decodeIndexes(rest) : undefined;
   const { type, decode } = schemaReadOptionsOf(stored, message?.indexes);
   const plain = decode(data ?? rest.subarray(message?.length ?? 0));
-  const replacedText = schemaType === "AVRO" ? lastReplacedAvroText() : undefined;
+  const replacedText = schemaType === "JSON" ? undefined : lastReplacedText();
   return { plain, type, isJson: schemaType === "JSON", replacedText };
 }
 
