@@ -86,6 +86,8 @@ function formTest(source: Type | undefined, { kind }: Type): (value: unknown) =>
     return (value) => hasUnit || typeof value === "string";
   }
   if (source !== undefined) return () => true;
+  // Text is only taken for base64 if a type says so.
+  if (kind === "bytes") return () => false;
   if (kind === "string") return (value) => typeof value === "string";
   if (kind === "boolean") return (value) => typeof value === "boolean";
   return isIntegerKind(kind) || kind.startsWith("float") ? isNumber : () => true;

@@ -52,14 +52,16 @@ export async function appendRows(
   const current = currentSchema(metadata);
   const { files, unfitCount } = dataFiles(rows, { hasNewSchema: !hasFields(current, rows.columns) });
   const valid = schemaForFiles(metadata, { ...current, fields: rows.columns }, files);
-  const isSame = hasFields(current, valid.schema.fields);
-  const schema = isSame ? current : { ...valid.schema, "schema-id": nextSchemaId(metadata) };
+  // Catalogs do not add a schema that they have, so a snapshot with a new id for it would have no schema.
+  const known = [current, ...metadata.schemas].find((each) => isSameSchema(each, valid.schema));
+  const schema = known ?? { ...valid.schema, "schema-id": nextSchemaId(metadata) };
   const updates: MetadataUpdate[] = [];
-  if (!isSame)
+  if (known === undefined)
     updates.push(
       { action: "add-schema", schema: { ...schema, "schema-id": -1 }, "last-column-id": rows.lastColumnId },
       { action: "set-current-schema", "schema-id": -1 },
     );
+  else if (known !== current) updates.push({ action: "set-current-schema", "schema-id": known["schema-id"] });
   const entries: ManifestEntry[] = [];
   for (const file of files)
     entries.push(
@@ -100,6 +102,15 @@ function dataFiles(
   }
   const files = [...new Set([scanned ?? file, file])].filter((each) => each.rows > 0);
   return { files, unfitCount };
+}
+
+function isSameSchema(one: TableSchema, other: TableSchema): boolean {
+  const identifiersOf = (schema: TableSchema) => (schema["identifier-field-ids"] ?? []).toSorted().join();
+  return (
+    one.fields.length === other.fields.length &&
+    identifiersOf(one) === identifiersOf(other) &&
+    hasFields(one, other.fields)
+  );
 }
 
 /** A promoted type has no new id, so the ids alone do not tell. */

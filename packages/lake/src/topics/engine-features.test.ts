@@ -55,11 +55,27 @@ for (const value of ["{}", '{"n":null}', '{"n":"text"}', "no JSON"])
     assert.equal((await schemaOf(table)).fields[0]?.required, true);
     await table.send(value);
     const schema = await schemaOf(table);
-    assert.deepEqual([schema.fields[0]?.required, schema["identifier-field-ids"]], [false, []]);
+    assert.deepEqual([schema.fields[0]?.required, schema["identifier-field-ids"] ?? []], [false, []]);
     assert.equal((await snapshotOf(table))["schema-id"], schema["schema-id"]);
     assert.match(await warnings(table), /no longer required.*: n\./);
     assert.equal((await table.rows()).length, 3);
   });
+
+test("a column that becomes optional again restores the earlier schema, as Iceberg's Java catalogs do", async () => {
+  const table = await tableWithRow();
+  const { "schema-id": id } = await schemaOf(table);
+  await commitInCatalog(table, await changeN(table, { required: true }));
+  await table.send("{}");
+  assert.deepEqual([(await schemaOf(table))["schema-id"], (await snapshotOf(table))["schema-id"]], [id, id]);
+});
+
+test("text of plain JSON is in kafka_unfit after an engine has changed its column to binary", async () => {
+  const table = new MemoryTable();
+  await table.send('{"n":"abcd"}');
+  await commitInCatalog(table, await changeN(table, { type: "binary" }));
+  await table.send('{"n":"abcd"}');
+  assert.deepEqual((await table.rows())[1], { kafka_unfit: '{"n":"abcd"}' });
+});
 
 test("new and widened columns keep the other members of the schema, and an identifier field keeps its id", async () => {
   const table = await tableWithRow();

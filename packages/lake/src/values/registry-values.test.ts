@@ -129,7 +129,12 @@ for (const format of ["AVRO", "PROTOBUF"] as const)
 
 test("an Avro key with invalid UTF-8 is in kafka_unfit, and its bytes are in kafka_key", async () => {
   const table = new MemoryTable();
-  const key = table.encoder("AVRO", avroRecord("K", { id: "string" }))({ id: "X" }).fill(0xe9, 6);
+  const key = table
+    .encoder(
+      "AVRO",
+      avroRecord("K", { id: "string" }),
+    )({ id: "X" })
+    .fill(0xe9, 6);
   const headers = { "samsa.types": JSON.stringify({ topic: memoryTopic, key: "struct<id string>" }) };
   await table.send({ key, value: '{"n":1}', headers });
   const row = { n: 1, kafka_key: key.toString("base64"), kafka_unfit: '{"id":"\ufffd"}' };

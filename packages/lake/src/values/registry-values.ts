@@ -1,7 +1,13 @@
 /** Keys and values with a schema in a registry: Avro, JSON Schema and Protobuf. */
 import { BoundedMap } from "@samsa/env";
 import { typeOfSchema } from "@samsa/registry/types";
-import { avroDecoder, decodeIndexes, lastReplacedText, protobufDecoders, type SchemaStore } from "@samsa/registry/values";
+import {
+  avroDecoder,
+  decodeIndexes,
+  lastReplacedText,
+  protobufDecoders,
+  type SchemaStore,
+} from "@samsa/registry/values";
 import type { SchemaValue, ValueReader } from "./value-reader.ts";
 
 /** After this time the table falls behind, and reports why. */
