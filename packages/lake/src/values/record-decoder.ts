@@ -206,7 +206,8 @@ function withOriginalBytes(decoded: DecodedValue, { value }: RawRecord): Decoded
   const original = { base64: value?.toString("base64") };
   if (decoded.fields === undefined) return { ...decoded, text: () => original };
   const fields = withUnfitText(decoded.fields);
-  if (fields.values().some((each) => each instanceof UnfitValue)) fields.set("kafka_value", new UnfitValue(original));
+  if ([...fields.values()].some((each) => each instanceof UnfitValue))
+    fields.set("kafka_value", new UnfitValue(original));
   return { ...decoded, fields };
 }
 
