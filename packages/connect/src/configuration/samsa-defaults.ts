@@ -13,6 +13,7 @@ const readableValues: StringMap = {
   "time.precision.mode": "isostring",
   "interval.handling.mode": "string",
   "binary.handling.mode": "hex",
+  "document.format": "row",
   // So that a sink creates columns with their types.
   "column.propagate.source.type": ".*",
 };

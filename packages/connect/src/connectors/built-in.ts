@@ -29,6 +29,20 @@ export function builtInConnectors(version: string): readonly ConnectorPlugin[] {
       load: async () => (await import("./mysql/mysql-source.ts")).binlogSource("mysql", version),
     },
     {
+      name: "mongodb",
+      type: "source",
+      version,
+      replaces: ["io.debezium.connector.mongodb.MongoDbConnector"],
+      load: async () => (await import("./mongodb/source/mongodb-source.ts")).mongodbSource(version),
+    },
+    {
+      name: "mongodb-sink",
+      type: "sink",
+      version,
+      replaces: [],
+      load: async () => (await import("./mongodb/sink/mongodb-sink.ts")).mongodbSink,
+    },
+    {
       name: "postgresql-sink",
       type: "sink",
       version,

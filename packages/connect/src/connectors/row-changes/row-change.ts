@@ -7,6 +7,7 @@
 import { isEnvelope, isOperation, isPlainObject, type PlainObject, type Type } from "@samsa/values";
 import { memoize } from "../../connector/cached.ts";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
+import { type SourceTable, sourceTableOf } from "../../connector/source-table.ts";
 import { mergedTablesHeader, shardedHeader, tableHeader, truncateHeader } from "../../connector/truncate-header.ts";
 import { sinkRecordTypesOf, typeOfData } from "../../connector/types.ts";
 
@@ -23,7 +24,7 @@ export type Row = ReadonlyMap<string, Value>;
 
 export interface RowChange {
   /** "schema.table" in the source database; undefined for other records. */
-  readonly source: { readonly schema: string; readonly table: string } | undefined;
+  readonly source: SourceTable | undefined;
   readonly topic: string;
   /** The columns of the key; undefined if the record has none. */
   readonly key: Row | undefined;
@@ -66,7 +67,7 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
     if (key === undefined && record.headers.some((header) => header.key === truncateHeader))
       return { ...common, row: undefined, isTruncate: true };
     // Behind a delete, or for compaction alone.
-    const source = tableIn(record.headers.findLast((header) => header.key === tableHeader)?.value);
+    const source = sourceTableOf(record.headers.findLast((header) => header.key === tableHeader)?.value);
     return key === undefined ? undefined : { ...common, source, row: undefined };
   }
   const fields = value.value;
@@ -77,6 +78,8 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
   if (isRow) return { ...common, row: rowOf(fields, value.schema, typeOfData(value)) };
   if (!isOperation(op)) throw new RecordRefused(record, `the envelope has the unknown operation ${String(op)}`);
   const names = isPlainObject(source) ? source : {};
+  if (names.connector === "mongodb" && typeof after === "string")
+    return { ...common, isEnvelope: true, source: sourceTableOf(source), row: documentRow(key, after) };
   const envelopeRow = (name: "before" | "after", row: unknown): Row | undefined =>
     isPlainObject(row)
       ? rowOf(row, fieldSchema(value.schema, name), types.value, sourceTypesOf(names.columns, row))
@@ -87,15 +90,19 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
     ...common,
     isEnvelope: true,
     isTruncate: op === "t",
-    source: tableIn(source),
+    source: sourceTableOf(source),
     row: op === "d" ? undefined : envelopeRow("after", after),
     before: key === undefined ? envelopeRow("before", before) : undefined,
   };
 }
 
-function tableIn(source: unknown): RowChange["source"] {
-  const { schema, table } = isPlainObject(source) ? source : {};
-  return typeof schema === "string" && typeof table === "string" ? { schema, table } : undefined;
+/** Debezium writes a document of MongoDB as JSON in a string. It becomes the row that `document.format=row` has. */
+function documentRow(key: Row | undefined, value: string): Row {
+  const id = { value: key?.get("id")?.value ?? null, schema: undefined, type: undefined, sourceType: "text" };
+  return new Map<string, Value>([
+    ["id", id],
+    ["document", { value, schema: undefined, type: { kind: "json" }, sourceType: "jsonb" }],
+  ]);
 }
 
 export const mergedTablesReason = "several tables write to that topic";

@@ -3,6 +3,7 @@ import { isPlainObject, printJson, printUnquoted } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import { memoize } from "../../connector/cached.ts";
 import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
+import { type SourceTable, sourceTableOf } from "../../connector/source-table.ts";
 import { tableHeader } from "../../connector/truncate-header.ts";
 import { plainConverter } from "../../converters/index.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
@@ -13,18 +14,13 @@ export interface SinkKeyStorage {
   store(partition: SourcePartition, offset: SourceOffset): void;
 }
 
-interface Table {
-  readonly schema: string;
-  readonly table: string;
-}
-
 interface TopicTables {
   readonly partition: SourcePartition;
   /** That of its envelopes. Null if there are several, and undefined if its rows have none. */
-  table: Table | null | undefined;
+  table: SourceTable | null | undefined;
 }
 
-const nameFormats = ["key.format", "index.format", "table.name.format"];
+const nameFormats = ["key.format", "index.format", "table.name.format", "collection.format"];
 
 const changedKeys = (topic: string): string =>
   `The rows of ${topic} get other keys than before, since key.converter, decode.keys or a transform has changed. So the target may have rows twice and keep deleted ones. Delete its rows of that topic, and reset the offsets.`;
@@ -44,7 +40,7 @@ export class SinkKeys {
   readonly #formats: KeyFormats;
   readonly #topics = new Map<string, TopicTables>();
   /** The last deletion of each partition. */
-  readonly #deletions = new Map<string, { readonly key: Buffer; readonly table: Table }>();
+  readonly #deletions = new Map<string, { readonly key: Buffer; readonly table: SourceTable }>();
 
   constructor(configuration: ConnectorConfiguration, storage: SinkKeyStorage, report: (problem: string) => void) {
     this.#configuration = configuration;
@@ -54,7 +50,8 @@ export class SinkKeys {
     const format = String(nameFormats.map((name) => own[name]).find((each) => each !== undefined));
     const url = URL.parse(String(own.url));
     this.#target = hashOf([plugin.name, url?.host, url?.pathname, format]);
-    this.#usesTables = /^$|\$\{(?:schema|table)\}/.test(format);
+    // The key of a MongoDB document has another meaning than that of a row.
+    this.#usesTables = "collection.format" in own || /^$|\$\{(?:schema|table)\}/.test(format);
     this.#formats = new KeyFormats({ configuration, offsetOf: storage.offsetOf, owner: { target: this.#target } });
   }
 
@@ -109,10 +106,8 @@ export class SinkKeys {
   }
 }
 
-function tableIn(value: unknown): Table | undefined {
-  if (!isPlainObject(value) || typeof value.op !== "string" || !isPlainObject(value.source)) return undefined;
-  const { schema, table } = value.source;
-  return typeof schema === "string" && typeof table === "string" ? { schema, table } : undefined;
+function tableIn(value: unknown): SourceTable | undefined {
+  return isPlainObject(value) && typeof value.op === "string" ? sourceTableOf(value.source) : undefined;
 }
 
 function isReadAsPlain({ topic, key }: ConnectRecord, bytes: Buffer | null): boolean {

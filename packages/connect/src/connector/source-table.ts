@@ -1,0 +1,18 @@
+/** The table that the `source` of Debezium's envelope names. A collection of MongoDB counts as one. */
+import { isPlainObject } from "@samsa/values";
+
+export interface SourceTable {
+  readonly schema: string;
+  readonly table: string;
+  /** Its keys and rows stand for documents. */
+  readonly connector?: "mongodb";
+}
+
+/** It also reads its own result. */
+export function sourceTableOf(source: unknown): SourceTable | undefined {
+  const fields = isPlainObject(source) ? source : {};
+  const isCollection = fields.connector === "mongodb";
+  const { schema = isCollection ? fields.db : undefined, table = isCollection ? fields.collection : undefined } = fields;
+  if (typeof schema !== "string" || typeof table !== "string") return undefined;
+  return isCollection ? { schema, table, connector: "mongodb" } : { schema, table };
+}

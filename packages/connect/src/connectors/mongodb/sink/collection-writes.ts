@@ -1,0 +1,108 @@
+/** Sends the writes of one collection. Each can be repeated with the same result. */
+import { messageOf } from "@samsa/env";
+import type { Db, Document } from "mongodb";
+import { RecordRefused } from "../../../connector/index.ts";
+import { type MongoDriver, mongoErrorCodeOf } from "../connection.ts";
+import type { DocumentWrite } from "./row-documents.ts";
+
+const documentBytesMax = 16 * 1024 * 1024;
+/** A command ends before the statement that exceeds this size. */
+const commandBytesMax = 4 * 1024 * 1024;
+const statementsMax = 10_000;
+
+/** The server's errors about a document: its values, names, depth and size, validation, and indexes. */
+const dataErrorCodes: ReadonlySet<number> = new Set([
+  2, 9, 14, 15, 22, 52, 53, 54, 55, 56, 57, 66, 73, 121, 171, 10334, 11000, 16755, 17280, 17419, 17420, 51091,
+]);
+
+export interface WriteTarget {
+  readonly driver: MongoDriver;
+  readonly database: Db;
+  readonly collection: string;
+}
+
+/** Rejects unless a majority has stored the result, since a failover could take it back after the offset's commit. */
+export async function runWriteCommand(database: Db, command: Document): Promise<Document> {
+  const response = await database.command({ ...command, writeConcern: { w: "majority" } });
+  if (response.writeConcernError !== undefined) throw new Error(response.writeConcernError.errmsg);
+  return response;
+}
+
+/**
+ * Deletions go first, without the writes that they supersede, so a batch needs two commands. Returns the writes that have
+ * created a document.
+ */
+export async function writeDocuments(target: WriteTarget, writes: readonly DocumentWrite[]): Promise<DocumentWrite[]> {
+  const lastDeletions = new Map<string, number>();
+  for (const [at, { idText, document }] of writes.entries()) if (document === undefined) lastDeletions.set(idText, at);
+  const remaining = writes.filter(({ idText }, at) => at >= (lastDeletions.get(idText) ?? 0));
+  const { deletions = [], updates = [] } = Object.groupBy(remaining, (each) => (each.document ? "updates" : "deletions"));
+  await send(target, "delete", deletions);
+  return send(target, "update", updates);
+}
+
+function statementOf({ id, document, unchanged }: DocumentWrite): Document {
+  const q = { _id: { $eq: id } };
+  if (document === undefined) return { q, limit: 1 };
+  // A replacement cannot have top-level names with a dollar sign.
+  if (unchanged.length === 0 && !document.keys().some((name) => name.startsWith("$")))
+    return { q, u: document, upsert: true };
+  let input: Document = { $literal: document };
+  for (const name of unchanged) {
+    const field = { $literal: name };
+    input = { $setField: { field, input, value: { $ifNull: [{ $getField: { field, input: "$$ROOT" } }, null] } } };
+  }
+  return { q, u: [{ $replaceWith: input }], upsert: true };
+}
+
+function sizeOf({ BSON }: MongoDriver, write: DocumentWrite, statement: Document): number {
+  try {
+    // Serializing also finds values that the driver refuses, such as a name with U+0000.
+    if (BSON.serialize(write.document ?? statement).length <= documentBytesMax) return BSON.serialize(statement).length;
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw new RecordRefused(write.change.record, messageOf(error));
+  }
+  throw new RecordRefused(write.change.record, "the document is larger than MongoDB's limit of 16 MiB");
+}
+
+async function send(
+  target: WriteTarget,
+  kind: "update" | "delete",
+  writes: readonly DocumentWrite[],
+): Promise<DocumentWrite[]> {
+  const created: DocumentWrite[] = [];
+  let some: DocumentWrite[] = [];
+  let bytes = 0;
+  for (const write of writes) {
+    const size = sizeOf(target.driver, write, statementOf(write));
+    if (some.length === statementsMax || (some.length > 0 && bytes + size > commandBytesMax)) {
+      created.push(...(await sendCommand(target, kind, some)));
+      [some, bytes] = [[], 0];
+    }
+    some.push(write);
+    bytes += size;
+  }
+  return some.length === 0 ? created : [...created, ...(await sendCommand(target, kind, some))];
+}
+
+const isEmptyTimestamp = ({ Timestamp }: MongoDriver, value: unknown): boolean =>
+  value instanceof Timestamp && value.isZero();
+
+async function sendCommand(
+  { driver, database, collection }: WriteTarget,
+  kind: "update" | "delete",
+  writes: readonly DocumentWrite[],
+): Promise<DocumentWrite[]> {
+  // The server would replace such a timestamp with its time. Older servers do not know the option.
+  const bypasses = writes.some(({ document }) => document?.values().some((each) => isEmptyTimestamp(driver, each)));
+  const command = { [kind]: collection, [`${kind}s`]: writes.map(statementOf) };
+  const { writeErrors = [], upserted = [] } = await runWriteCommand(
+    database,
+    bypasses ? { ...command, bypassEmptyTsReplacement: true } : command,
+  ).catch((error: unknown) => {
+    throw dataErrorCodes.has(mongoErrorCodeOf(error)) ? new RecordRefused(undefined, messageOf(error)) : error;
+  });
+  for (const { index, code, errmsg } of writeErrors)
+    throw dataErrorCodes.has(code) ? new RecordRefused(writes[index]?.change.record, errmsg) : new Error(errmsg);
+  return (upserted as { readonly index: number }[]).flatMap(({ index }) => writes[index] ?? []);
+}

@@ -1,0 +1,171 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
+/** The connector `mongodb-sink`: a collection for each table, and a document for each row. */
+import { placeholderPredicate } from "@samsa/values";
+import type { Db } from "mongodb";
+import {
+  type ConnectorContext,
+  type SettingError,
+  type SinkConnector,
+  type SinkContext,
+  type SinkRecord,
+  sink,
+} from "../../../connector/index.ts";
+import { partitionsOf } from "../../../connector/topic-records.ts";
+import { hasMergedTables, mergedTablesReason, type RowChange, rowChangeOf } from "../../row-changes/row-change.ts";
+import { missingValuesMessage, rowSettings } from "../../row-changes/row-settings.ts";
+import { canTableNamesCollide, mergeTablesSetting, sharedTableMessage } from "../../row-names/collisions.ts";
+import { formatTableName } from "../../row-names/table-names.ts";
+import { trustedCertificates } from "../../trusted-certificates.ts";
+import { warnOnce } from "../../warn-once.ts";
+import {
+  connectToMongo,
+  databaseOfUrl,
+  grantStatement,
+  type MongoConnection,
+  mongoErrorCodeOf,
+  mongoUrlError,
+  unauthorizedCode,
+} from "../connection.ts";
+import { runWriteCommand, writeDocuments } from "./collection-writes.ts";
+import { RowDocuments } from "./row-documents.ts";
+
+const definitions = {
+  url: {
+    type: "password",
+    importance: "high",
+    doc: "The server and the database, as mongodb://user:password@host:port/database.",
+    check: (url: string) =>
+      mongoUrlError(url) ?? (databaseOfUrl(url) ? undefined : "The URL must end with a database other than admin."),
+  },
+  "ssl.truststore.certificates": trustedCertificates,
+  "collection.format": {
+    type: "string",
+    default: "${table}",
+    doc: "The collection of a row, with ${topic}, ${schema} and ${table}.",
+  },
+  "tables.merge": mergeTablesSetting,
+  "time.handling.mode": {
+    type: "string",
+    default: "date",
+    values: ["date", "string"],
+    doc: "Whether dates and timestamps of rows become MongoDB's dates, with milliseconds, or ISO text with all digits.",
+  },
+  ...rowSettings,
+  "decode.keys": { ...rowSettings["decode.keys"], default: true },
+} as const;
+
+type Context = SinkContext<typeof definitions>;
+
+/** It lists the topics that have written to each collection. */
+const topicsCollection = "samsa_connect_topics";
+
+const connect = ({ config, signal }: ConnectorContext<typeof definitions>): Promise<MongoConnection> =>
+  connectToMongo(config.url, { ca: config["ssl.truststore.certificates"] }, signal);
+
+export const mongodbSink: SinkConnector<typeof definitions> = sink({
+  config: definitions,
+  doc: "Keeps rows and documents in MongoDB, a collection for each table.",
+  async check(context): Promise<SettingError[]> {
+    await using connection = await connect(context);
+    const name = databaseOfUrl(context.config.url) ?? "";
+    try {
+      // It matches nothing, but needs the privilege to write.
+      const deletes = [{ q: { _id: { $in: [] } }, limit: 1 }];
+      await connection.client.db(name).command({ delete: topicsCollection, deletes });
+      return [];
+    } catch (error) {
+      if (mongoErrorCodeOf(error) !== unauthorizedCode) throw error;
+      const grant = await grantStatement(connection, "readWrite", name);
+      return [{ setting: "url", message: `The user may not write to ${name}. ${grant}` }];
+    }
+  },
+  async open(context) {
+    const connection = await connect(context);
+    const writer = new MongoWriter(connection, context);
+    return { write: (records) => writer.write(records), close: async () => await connection[Symbol.asyncDispose]() };
+  },
+});
+
+class MongoWriter {
+  readonly #connection: MongoConnection;
+  readonly #database: Db;
+  readonly #context: Context;
+  readonly #documents: RowDocuments;
+  readonly #warn: (text: string) => void;
+  readonly #claimed = new Set<string>();
+
+  constructor(connection: MongoConnection, context: Context) {
+    const { config } = context;
+    this.#connection = connection;
+    this.#database = connection.client.db(databaseOfUrl(config.url));
+    this.#context = context;
+    this.#warn = warnOnce(context.logger);
+    this.#documents = new RowDocuments(connection.driver, {
+      writesDates: config["time.handling.mode"].toLowerCase() === "date",
+      isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
+      report: (problem) => this.#report(problem),
+    });
+  }
+
+  async write(records: readonly SinkRecord[]): Promise<void> {
+    const { "collection.format": format, "decode.keys": decodesKeys } = this.#context.config;
+    const all = records.flatMap((record) => rowChangeOf(record, decodesKeys) ?? []);
+    for (const [collection, changes] of Map.groupBy(all, (change) => formatTableName(format, change))) {
+      for (const topic of new Set(changes.map(({ record }) => record.originalTopic)))
+        if (!this.#claimed.has(`${topic} ${collection}`)) await this.#claim(collection, topic);
+      let start = 0;
+      for (const [at, change] of changes.entries()) {
+        if (!change.isTruncate) continue;
+        await this.#writeRows(collection, changes.slice(start, at));
+        await this.#truncate(collection, change);
+        start = at + 1;
+      }
+      await this.#writeRows(collection, changes.slice(start));
+    }
+  }
+
+  async #writeRows(collection: string, changes: readonly RowChange[]): Promise<void> {
+    const target = { driver: this.#connection.driver, database: this.#database, collection };
+    const writes = changes.map((change) => this.#documents.writeOf(change));
+    for (const { change, unchanged } of await writeDocuments(target, writes))
+      if (unchanged.length > 0) this.#report(missingValuesMessage(change.topic));
+  }
+
+  /** Returns all topics of the collection. */
+  async #claim(collection: string, topic: string): Promise<readonly string[]> {
+    const { "collection.format": format, "tables.merge": isMerged } = this.#context.config;
+    const { value } = await runWriteCommand(this.#database, {
+      findAndModify: topicsCollection,
+      ...{ query: { _id: collection }, update: { $addToSet: { topics: topic } }, upsert: true, new: true },
+    });
+    if (value.topics.length > 1 && canTableNamesCollide(format, isMerged))
+      this.#report(sharedTableMessage(`the collection ${collection}`, value.topics, "collection.format"));
+    this.#claimed.add(`${topic} ${collection}`);
+    return value.topics;
+  }
+
+  async #truncate(collection: string, change: RowChange): Promise<void> {
+    const obstacle = await this.#obstacleTo(collection, change);
+    if (obstacle !== undefined)
+      return this.#report(
+        `The table of ${change.topic} was truncated or is read again, but the collection ${collection} keeps its earlier documents, because ${obstacle}. Delete those whose rows no longer exist.`,
+      );
+    const response = await runWriteCommand(this.#database, { delete: collection, deletes: [{ q: {}, limit: 0 }] });
+    for (const { errmsg } of response.writeErrors ?? []) throw new Error(errmsg);
+  }
+
+  /** Returns why the collection may have other documents than the earlier ones of the topic. */
+  async #obstacleTo(collection: string, change: RowChange): Promise<string | undefined> {
+    const { config, kafka } = this.#context;
+    const own = change.record.originalTopic;
+    if (hasMergedTables(change, config["collection.format"])) return mergedTablesReason;
+    if ((await partitionsOf(kafka, own)).length !== 1) return "the topic's partitions have no order among each other";
+    const other = (await this.#claim(collection, own)).find((topic) => topic !== own);
+    return other && `the topic ${other} writes to it, too`;
+  }
+
+  #report(problem: string): void {
+    this.#warn(problem);
+    this.#context.reportProblem(problem);
+  }
+}

@@ -1,0 +1,187 @@
+/** Turns the change of a row into the write of a document. */
+import { messageOf } from "@samsa/env";
+import {
+  decoder,
+  isExactNumber,
+  isMap,
+  isPlainObject,
+  Misfit,
+  parseExactJson,
+  printJson,
+  type Type,
+  textPrinter,
+  type Value,
+} from "@samsa/values";
+import { RecordRefused } from "../../../connector/index.ts";
+import type { Row, RowChange } from "../../row-changes/row-change.ts";
+import type { MongoDriver } from "../connection.ts";
+import { parseDocumentId } from "../documents/document-ids.ts";
+import { type BsonDocument, bsonDateOf, parseExtendedJson } from "../documents/json-to-bson.ts";
+
+export interface DocumentWrite {
+  readonly change: RowChange;
+  readonly id: unknown;
+  /** The same text for the same key. */
+  readonly idText: string;
+  /** Undefined for a deletion. */
+  readonly document: BsonDocument | undefined;
+  /** The fields that keep their stored values. */
+  readonly unchanged: readonly string[];
+}
+
+export interface RowDocumentOptions {
+  readonly writesDates: boolean;
+  isPlaceholder(value: unknown): boolean;
+  report(problem: string): void;
+}
+
+interface Column {
+  readonly topic: string;
+  readonly name: string;
+  /** A shortened time could give two rows one key. */
+  readonly isKey: boolean;
+}
+
+const dayMs = 86_400_000;
+const dateMsMax = 8.64e15;
+
+export class RowDocuments {
+  readonly #driver: MongoDriver;
+  readonly #options: RowDocumentOptions;
+
+  constructor(driver: MongoDriver, options: RowDocumentOptions) {
+    this.#driver = driver;
+    this.#options = options;
+  }
+
+  /** Throws RecordRefused. */
+  writeOf(change: RowChange): DocumentWrite {
+    try {
+      const { key, record } = change;
+      const location = `${record.topicId || record.originalTopic}/${record.partition}/${record.offset}`;
+      const idText = key === undefined ? location : printJson(Array.from(key.values(), ({ value }) => value));
+      return { change, idText, ...(change.source?.connector === "mongodb" ? this.#copied(change) : this.#ofRow(change, location)) };
+    } catch (error) {
+      throw new RecordRefused(change.record, messageOf(error));
+    }
+  }
+
+  #copied({ key, row }: RowChange): Pick<DocumentWrite, "id" | "document" | "unchanged"> {
+    const [id, text] = [key?.get("id")?.value, row?.get("document")?.value];
+    if (typeof id !== "string") throw new Error("the key of a MongoDB document needs its field id");
+    if (row === undefined) return { id: parseDocumentId(this.#driver, id), document: undefined, unchanged: [] };
+    const document = typeof text === "string" ? parseExtendedJson(this.#driver, text) : undefined;
+    if (!(document instanceof Map) || !document.has("_id")) throw new Error("the record has no document with an _id");
+    return { id: document.get("_id"), document, unchanged: [] };
+  }
+
+  #ofRow(change: RowChange, location: string): Pick<DocumentWrite, "id" | "document" | "unchanged"> {
+    const { topic, key, row, before } = change;
+    if (key === undefined && (row === undefined || before !== undefined))
+      throw new Error("the table has no key to find the row. Add one, or set message.key.columns in the source");
+    const own = row?.get("_id");
+    const idColumns = key ?? (own && new Map([["_id", own]]));
+    const fields = idColumns && this.#fields(idColumns, topic, true);
+    const id = fields === undefined ? location : fields.size === 1 ? fields.values().next().value : fields;
+    if (row === undefined) return { id, document: undefined, unchanged: [] };
+    if (own && key && (key.size > 1 || printJson(key.values().next().value?.value) !== printJson(own.value)))
+      throw new Error("the column _id is not the record's key. Rename it with the transform ReplaceField");
+    const unchanged = [...row].flatMap(([name, { value }]) => (this.#options.isPlaceholder(value) ? [name] : []));
+    const others = new Map([...row].filter(([name]) => name !== "_id"));
+    return { id, document: new Map([["_id", id], ...this.#fields(others, topic, false)]), unchanged };
+  }
+
+  #fields(row: Row, topic: string, isKey: boolean): BsonDocument {
+    return new Map(
+      Array.from(row, ([name, { value, type }]) => {
+        if (!isKey && this.#options.isPlaceholder(value)) return [name, null];
+        const decoded = type && decoder(type)(value ?? null);
+        // Such as the date `infinity`.
+        if (type === undefined || decoded instanceof Misfit) return [name, this.#untyped(value)];
+        return [name, this.#typed(decoded ?? null, type, { topic, name, isKey })];
+      }),
+    );
+  }
+
+  #typed(value: Value, type: Type, column: Column): unknown {
+    const { Double, Int32, Long, UUID } = this.#driver;
+    if (value === null) return null;
+    const items = value as readonly Value[];
+    switch (type.kind) {
+      case "int8":
+      case "int16":
+      case "int32":
+        return new Int32(value as number);
+      case "uint32":
+      case "int64":
+        return Long.fromBigInt(BigInt(value as number));
+      case "float32":
+        return new Double(Number(textPrinter(type)(value)));
+      case "float64":
+        return new Double(value as number);
+      case "uint64":
+      case "decimal":
+      case "numeric":
+        return this.#decimal(textPrinter(type)(value));
+      case "uuid":
+        return new UUID(value as string);
+      case "json":
+        return this.#untyped(parseExactJson(value as string));
+      case "date":
+      case "timestamp":
+      case "timestamptz":
+        return this.#date(value as number | bigint, type, column) ?? textPrinter(type)(value);
+      case "time":
+        return textPrinter(type)(value);
+      case "list":
+        return items.map((item) => this.#typed(item, type.items, column));
+      case "struct":
+        return new Map(type.fields.map((each, at) => [each.name, this.#typed(items[at] ?? null, each.type, column)]));
+      case "map": {
+        const nameOf = (key: Value): string => (typeof key === "string" ? key : textPrinter(type.keys)(key));
+        const entries = [...(value as ReadonlyMap<Value, Value>)];
+        return new Map(entries.map(([key, item]) => [nameOf(key), this.#typed(item, type.values, column)]));
+      }
+      case "union":
+        return this.#typed(items[1] ?? null, type.branches[items[0] as number]?.type ?? type, column);
+      default:
+        return value;
+    }
+  }
+
+  /** Undefined if the value is written as text. */
+  #date(value: number | bigint, type: Type, { topic, name, isKey }: Column): unknown {
+    if (!this.#options.writesDates) return undefined;
+    const perMs = "digits" in type ? 10n ** BigInt(type.digits - 3) : 1n;
+    const rest = ((BigInt(value) % perMs) + perMs) % perMs;
+    const timeMs = Number((BigInt(value) - rest) / perMs) * (type.kind === "date" ? dayMs : 1);
+    if (Math.abs(timeMs) > dateMsMax || (isKey && rest !== 0n)) return undefined;
+    if (rest !== 0n)
+      this.#options.report(
+        `Times in ${name} of ${topic} are cut to milliseconds, the precision of MongoDB's dates. time.handling.mode=string keeps all digits.`,
+      );
+    return bsonDateOf(timeMs);
+  }
+
+  /** A number with more than 34 digits stays text. */
+  #decimal(text: string): unknown {
+    try {
+      return this.#driver.Decimal128.fromString(text);
+    } catch {
+      return text;
+    }
+  }
+
+  /** Objects become Maps, so that the driver gives no field a meaning. */
+  #untyped(value: unknown): unknown {
+    if (typeof value === "bigint" || isExactNumber(value) || Number.isSafeInteger(value)) {
+      const text = printJson(value);
+      const isLong = /^-?\d{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
+      if (!isLong) return this.#decimal(text);
+      return Number(text) === (Number(text) | 0) ? Number(text) : this.#driver.Long.fromString(text);
+    }
+    if (Array.isArray(value)) return value.map((item) => this.#untyped(item));
+    const entries = isMap(value) ? [...value] : isPlainObject(value) ? Object.entries(value) : undefined;
+    return entries ? new Map(entries.map(([name, item]) => [String(name), this.#untyped(item)])) : (value ?? null);
+  }
+}

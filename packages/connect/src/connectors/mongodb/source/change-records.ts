@@ -1,0 +1,201 @@
+/** Makes Debezium's records of MongoDB's change events and of the documents of a snapshot. */
+import { BoundedMap, messageOf } from "@samsa/env";
+import { memoize } from "../../../connector/cached.ts";
+import type { Schema, SchemaField, SourceRecord } from "../../../connector/index.ts";
+import { envelopeSchema, keySchema, schemaField, sourceField, topicName } from "../../debezium/envelope-schema.ts";
+import type { MongoDriver } from "../connection.ts";
+import {
+  asBsonDocument,
+  type BsonValue,
+  bsonFields,
+  ExtendedJsonWriter,
+  isBsonDocument,
+} from "../documents/bson-to-json.ts";
+import { rowIdOf } from "../documents/document-ids.ts";
+import type { OplogTime } from "./position.ts";
+import type { ChangeEvent } from "./replica-set.ts";
+import type { MongoSourceSettings, Namespace } from "./settings.ts";
+
+const topicsMax = 10_000;
+const idField = schemaField("id", "string", false);
+const jsonField = (field: string): SchemaField => ({
+  ...schemaField(field, "string", true),
+  ...{ name: "io.debezium.data.Json", version: 1 },
+});
+
+const ownSourceFields = [
+  schemaField("collection", "string", false),
+  schemaField("ord", "int32", false),
+  schemaField("lsid", "string", true),
+  schemaField("txnNumber", "int64", true),
+  schemaField("wallTime", "int64", true),
+];
+
+const updateDescriptionField: SchemaField = {
+  ...schemaField("updateDescription", "struct", true),
+  ...{ name: "io.debezium.connector.mongodb.changestream.updatedescription", version: 1 },
+  fields: [
+    { ...schemaField("removedFields", "array", true), items: { type: "string", optional: false } },
+    jsonField("updatedFields"),
+    {
+      ...schemaField("truncatedArrays", "array", true),
+      items: {
+        ...{ type: "struct", optional: false, version: 1 },
+        name: "io.debezium.connector.mongodb.changestream.truncatedarray",
+        fields: [schemaField("field", "string", false), schemaField("size", "int32", false)],
+      },
+    },
+  ],
+};
+
+/** Sinks, SQL and tables read it like the envelope of any table. */
+function rowEnvelope(topic: string): Schema {
+  const names = ["schema", "table"].map((name) => schemaField(name, "string", false));
+  const source = sourceField("mongo", [...ownSourceFields, ...names], true);
+  return envelopeSchema(topic, [idField, jsonField("document")], source);
+}
+
+function stringEnvelope(topic: string): Schema {
+  const { fields = [] } = envelopeSchema(topic, [], sourceField("mongo", ownSourceFields, false));
+  const transaction = fields.filter(({ field }) => field === "transaction");
+  const own = [jsonField("before"), jsonField("after"), updateDescriptionField];
+  const source = fields.filter(({ field }) => field === "source");
+  const rest = [schemaField("op", "string", true), schemaField("ts_ms", "int64", true), ...transaction];
+  return { type: "struct", optional: false, name: `${topic}.Envelope`, fields: [...own, ...source, ...rest] };
+}
+
+interface Change {
+  readonly op: string;
+  readonly namespace: Namespace;
+  readonly time: OplogTime;
+  readonly isSnapshot: boolean;
+  /** A document with `_id`; undefined for a truncate record. */
+  readonly key?: BsonValue | undefined;
+  readonly after?: BsonValue | undefined;
+  readonly event?: ChangeEvent;
+}
+
+export interface MongoRecordOptions {
+  readonly config: MongoSourceSettings;
+  readonly prefix: string;
+  /** The connector's version. */
+  readonly version: string;
+  nowMs(): number;
+}
+
+export class MongoChangeRecords {
+  readonly #driver: MongoDriver;
+  readonly #options: MongoRecordOptions;
+  readonly #isRow: boolean;
+  readonly #documents: ExtendedJsonWriter;
+  readonly #ids: ExtendedJsonWriter;
+  readonly #schemas = new BoundedMap<string, { readonly key: Schema | undefined; readonly value: Schema }>(topicsMax);
+
+  constructor(driver: MongoDriver, options: MongoRecordOptions) {
+    this.#driver = driver;
+    this.#options = options;
+    this.#isRow = options.config["document.format"].toLowerCase() === "row";
+    this.#documents = new ExtendedJsonWriter(driver, "strict");
+    this.#ids = new ExtendedJsonWriter(driver, "relaxed");
+  }
+
+  topicOf({ db, coll }: Namespace): string {
+    return topicName(`${this.#options.prefix}.${db}.${coll}`);
+  }
+
+  ofSnapshot(namespace: Namespace, time: OplogTime, bytes: Buffer): SourceRecord {
+    const document = asBsonDocument(bytes);
+    return this.#record({ op: "r", namespace, time, isSnapshot: true, key: document, after: document });
+  }
+
+  ofEvent(op: string, namespace: Namespace, time: OplogTime, event: ChangeEvent): SourceRecord[] {
+    const [key, after] = [event.get("documentKey"), event.get("fullDocument")];
+    const record = this.#record({ op, namespace, time, isSnapshot: false, key, after, event });
+    const hasTombstone = op === "d" && this.#options.config["tombstones.on.delete"] && record.key !== undefined;
+    return hasTombstone ? [record, { topic: record.topic, key: record.key, value: { value: null } }] : [record];
+  }
+
+  /** Tells sinks to delete all earlier documents of the collection. */
+  truncate(namespace: Namespace, time: OplogTime): SourceRecord {
+    return { ...this.#record({ op: "t", namespace, time, isSnapshot: false }), isOrdered: true };
+  }
+
+  #record(change: Change): SourceRecord {
+    const topic = this.topicOf(change.namespace);
+    const schemas = memoize(this.#schemas, topic, () => ({
+      key: keySchema(topic, [idField], ["id"]),
+      value: this.#isRow ? rowEnvelope(topic) : stringEnvelope(topic),
+    }));
+    let key: SourceRecord["key"];
+    try {
+      const id = change.key && this.#idOf(change.key);
+      key = id === undefined ? undefined : { schema: schemas.key, value: { id } };
+      return { topic, key, value: { schema: schemas.value, value: this.#envelope(change, id) } };
+    } catch (error) {
+      const value = { value: (change.after ?? change.key)?.bytes ?? null };
+      return { topic, key, value, refused: `The document cannot be written as JSON. ${messageOf(error)}` };
+    }
+  }
+
+  #idOf(document: BsonValue): string {
+    const [, id] = bsonFields(document.bytes).find(([name]) => name === "_id") ?? [];
+    if (id === undefined) throw new Error("It has no _id.");
+    return this.#isRow ? rowIdOf(this.#ids.write(id)) : this.#ids.write(id);
+  }
+
+  #json(value: BsonValue | undefined): string | null {
+    return isBsonDocument(value) ? this.#documents.write(value) : null;
+  }
+
+  #envelope(change: Change, id: string | undefined): object {
+    const { op, event, namespace } = change;
+    const [before, after] = [this.#json(event?.get("fullDocumentBeforeChange")), this.#json(change.after)];
+    const nowMs = this.#options.nowMs();
+    const source = this.#source(change);
+    if (!this.#isRow) {
+      const updateDescription = this.#updateDescription(event?.get("updateDescription"));
+      return { before, after, updateDescription, source, op, ts_ms: nowMs, transaction: null };
+    }
+    return {
+      before: before === null && op !== "d" ? null : { id, document: before },
+      after: after === null ? null : { id, document: after },
+      source: { ...source, schema: namespace.db, table: namespace.coll, columns: "text|jsonb" },
+      ...{ transaction: null, op, ...timeFields(nowMs) },
+    };
+  }
+
+  #source({ namespace, time, isSnapshot, event }: Change): object {
+    const { version, prefix } = this.#options;
+    const longOf = (name: string): number | null => {
+      const value = event?.get(name);
+      return value === undefined ? null : Number(value.bytes.readBigInt64LE());
+    };
+    return {
+      ...{ version, connector: "mongodb", name: prefix, ...timeFields(time.t * 1000), snapshot: String(isSnapshot) },
+      ...{ db: namespace.db, sequence: null, collection: namespace.coll, ord: time.i },
+      ...{ lsid: this.#json(event?.get("lsid")), txnNumber: longOf("txnNumber"), wallTime: longOf("wallTime") },
+    };
+  }
+
+  #updateDescription(description: BsonValue | undefined): object | null {
+    if (!isBsonDocument(description)) return null;
+    const fields = new Map(bsonFields(description.bytes));
+    const listOf = (name: string): unknown[] | null => {
+      const value = fields.get(name);
+      const items = value === undefined ? [] : Object.values(this.#driver.BSON.deserialize(value.bytes));
+      return items.length === 0 ? null : items;
+    };
+    const truncated = listOf("truncatedArrays") as { readonly field: string; readonly newSize: number }[] | null;
+    return {
+      removedFields: listOf("removedFields"),
+      updatedFields: this.#json(fields.get("updatedFields")),
+      truncatedArrays: truncated?.map(({ field, newSize }) => ({ field, size: newSize })) ?? null,
+    };
+  }
+}
+
+const timeFields = (timeMs: number): object => ({
+  ts_ms: timeMs,
+  ts_us: timeMs * 1000,
+  ts_ns: BigInt(timeMs) * 1_000_000n,
+});

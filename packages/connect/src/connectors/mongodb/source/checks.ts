@@ -1,0 +1,47 @@
+/** Finds what would keep documents or changes from the connector, before it is created. */
+import type { SettingError } from "../../../connector/index.ts";
+import { grantStatement, type MongoConnection, mongoErrorCodeOf, unauthorizedCode } from "../connection.ts";
+import { ReplicaSet } from "./replica-set.ts";
+import { type MongoSourceSettings, type Namespace, namespaceText, usesPostImages, watchedDatabase } from "./settings.ts";
+
+const unknownStageCode = 40324;
+const unknownFieldCode = 40415;
+
+export const storeImagesStatement = ({ db, coll }: Namespace): string =>
+  `db.getSiblingDB(${JSON.stringify(db)}).runCommand({ collMod: ${JSON.stringify(coll)}, changeStreamPreAndPostImages: { enabled: true } })`;
+
+/** Returns why the server has no usable change stream. */
+export async function topologyError({ client }: MongoConnection): Promise<string | undefined> {
+  const { setName, msg } = await client.db("admin").command({ hello: 1 });
+  if (msg === "isdbgrid") return "Sharded clusters are not supported as a source.";
+  return setName === undefined
+    ? "The server is not a replica set, so it has no change stream. Start it with --replSet rs0, and run rs.initiate()"
+    : undefined;
+}
+
+export async function checkMongoSource(
+  connection: MongoConnection,
+  config: MongoSourceSettings,
+): Promise<readonly SettingError[]> {
+  const setting = config.url === undefined ? "mongodb.connection.string" : "url";
+  const database = watchedDatabase(config);
+  if (database === undefined && config["capture.scope"].toLowerCase() === "database")
+    return [{ setting: "capture.target", message: "A value is required with capture.scope=database." }];
+  const message = await topologyError(connection);
+  if (message !== undefined) return [{ setting, message }];
+  const server = new ReplicaSet(connection, config);
+  try {
+    for await (const _ of server.changes({ time: await server.lastWriteTime(), token: undefined })) break;
+    const lacking = (await server.collections()).filter(({ uuid, storesImages }) => uuid && !storesImages);
+    return (usesPostImages(config) ? lacking : []).map((each) => ({
+      setting: "capture.mode.full.update.type",
+      message: `${namespaceText(each)} does not store the results of updates. ${storeImagesStatement(each)}`,
+    }));
+  } catch (error) {
+    if ([unknownStageCode, unknownFieldCode].includes(mongoErrorCodeOf(error)))
+      return [{ setting, message: "The server must be MongoDB 6.0.9 or later." }];
+    if (mongoErrorCodeOf(error) !== unauthorizedCode) throw error;
+    const grant = await grantStatement(connection, database ? "read" : "readAnyDatabase", database ?? "admin");
+    return [{ setting, message: `The user may not read ${database ?? "all databases"}. ${grant}` }];
+  }
+}

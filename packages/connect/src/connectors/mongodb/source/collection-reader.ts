@@ -1,0 +1,316 @@
+/**
+ * One run of the source: it follows the change stream, and takes the snapshots that are missing.
+ *
+ * Collections are listed at the start, but compared with the known ones only when the stream has reached that time. So a
+ * collection that was created, dropped or renamed meanwhile is handled at its event.
+ *
+ * Invariants: a snapshot is newer than the position, and later changes are written after it, so the last record of each
+ * document is current; known collections and differences are yielded before the position that passes their event.
+ */
+import {
+  ConfigurationRefused,
+  type SourceBatch,
+  type SourceContext,
+  type SourceRecord,
+} from "../../../connector/index.ts";
+import { hasRecords } from "../../../connector/topic-records.ts";
+import { hasEarlierRows, isCompacted } from "../../debezium/earlier-rows.ts";
+import { KnownTables } from "../../debezium/known-tables.ts";
+import { SourceStatus } from "../../source-status.ts";
+import { warnOnce } from "../../warn-once.ts";
+import type { MongoConnection, MongoDriver } from "../connection.ts";
+import { bsonString, isBsonDocument } from "../documents/bson-to-json.ts";
+import { MongoChangeRecords } from "./change-records.ts";
+import { storeImagesStatement } from "./checks.ts";
+import {
+  compareOplogTimes,
+  type OplogPosition,
+  type OplogTime,
+  offsetOfPosition,
+  positionOfOffset,
+  positionOfToken,
+} from "./position.ts";
+import { type ChangeEvent, isHistoryLost, type ListedCollection, ReplicaSet } from "./replica-set.ts";
+import {
+  isCollectionCaptured,
+  type mongoSourceSettings,
+  type Namespace,
+  namespaceText,
+  usesPostImages,
+} from "./settings.ts";
+
+type Context = SourceContext<typeof mongoSourceSettings>;
+type Batches = AsyncGenerator<SourceBatch, void, undefined>;
+
+interface KnownCollection {
+  /** Missing until the stream has reached the listing. */
+  readonly uuid?: string | undefined;
+  readonly isUnfinished?: true;
+}
+
+/** Without records the position is stored this often, so that it stays within the oplog. */
+const idleOffsetIntervalMs = 10_000;
+
+const operations: ReadonlyMap<string, string> = new Map([
+  ["insert", "c"],
+  ["update", "u"],
+  ["replace", "u"],
+  ["delete", "d"],
+]);
+
+const collectionUuidOf = (event: ChangeEvent): string | undefined =>
+  event.get("collectionUUID")?.bytes.toString("hex", 5);
+
+function namespaceOf(name: string): Namespace {
+  const dot = name.indexOf(".");
+  return { db: name.slice(0, dot), coll: name.slice(dot + 1) };
+}
+
+export class CollectionReader {
+  readonly #context: Context;
+  readonly #driver: MongoDriver;
+  readonly #server: ReplicaSet;
+  readonly #records: MongoChangeRecords;
+  readonly #partition: { readonly server_id: string };
+  readonly #status: SourceStatus;
+  readonly #isCaptured: (namespace: Namespace) => boolean;
+  readonly #skipped: ReadonlySet<string>;
+  readonly #takesSnapshots: boolean;
+  readonly #stored: KnownTables<KnownCollection>;
+  readonly #known = new Map<string, KnownCollection>();
+  #isKnownStored = false;
+  /** The listing of the start, without collections that an event has created or removed since. */
+  readonly #listed = new Map<string, ListedCollection>();
+  /** The known collections that are still to be compared with the listing. */
+  readonly #unverified = new Set<string>();
+  #position: OplogPosition = { time: { t: 0, i: 0 }, token: undefined };
+  #pending: SourceRecord[] = [];
+  #yieldedMs = 0;
+  #isEmptyReported = false;
+
+  constructor(context: Context, connection: MongoConnection, version: string) {
+    const { config, clock } = context;
+    const prefix = config["topic.prefix"] ?? context.name;
+    this.#context = context;
+    this.#driver = connection.driver;
+    this.#server = new ReplicaSet(connection, config);
+    this.#records = new MongoChangeRecords(connection.driver, { config, prefix, version, nowMs: () => clock.nowMs() });
+    this.#partition = { server_id: prefix };
+    const isFirst = context.offsetOf(this.#partition) === undefined;
+    this.#status = new SourceStatus(context, { owner: this.#partition, warn: warnOnce(context.logger), isFirst });
+    this.#isCaptured = isCollectionCaptured(config);
+    this.#skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
+    this.#takesSnapshots = /^initial/i.test(config["snapshot.mode"]);
+    this.#stored = new KnownTables(context, prefix);
+  }
+
+  async *read(): Batches {
+    const listedTime = await this.#start();
+    yield* this.#flush();
+    if (/_only$/i.test(this.#context.config["snapshot.mode"])) return yield* this.#missingSnapshots();
+    try {
+      yield* this.#follow(listedTime);
+    } catch (error) {
+      if (!isHistoryLost(error)) throw error;
+      throw this.#lost(`The oplog no longer has the connector's position (${(error as Error).message}).`);
+    }
+  }
+
+  /** Returns a time that is not before the listing. */
+  async #start(): Promise<OplogTime> {
+    const stored = positionOfOffset(this.#driver, this.#context.offsetOf(this.#partition));
+    const { t, i } = await this.#server.lastWriteTime();
+    if (stored !== undefined && stored.time.t > t) throw this.#lost("The position is later than the server's last write.");
+    this.#position = stored ?? { time: { t, i: i + 1 }, token: undefined };
+    const listed = await this.#server.collections();
+    for (const each of listed) if (each.uuid !== undefined) this.#listed.set(namespaceText(each), each);
+    for (const [name, known] of (stored && this.#stored.tables) ?? [])
+      if (this.#isCaptured(namespaceOf(name))) this.#known.set(name, known);
+    // Debezium has read all collections, but stores no list.
+    if (!this.#takesSnapshots || (stored !== undefined && this.#stored.tables === undefined))
+      for (const name of this.#listed.keys()) if (!this.#known.has(name)) this.#known.set(name, {});
+    for (const name of this.#known.keys()) this.#unverified.add(name);
+    const hasList = this.#context.config["collection.include.list"].length > 0;
+    const unreadable = listed.filter(({ uuid }) => uuid === undefined).map(namespaceText);
+    this.#isEmptyReported = listed.length === 0 && hasList;
+    this.#status.setProblems(
+      this.#isEmptyReported
+        ? ["No collection matches collection.include.list yet. Its names have the form DATABASE.COLLECTION."]
+        : unreadable.map(unreadableMessage),
+    );
+    return this.#server.lastWriteTime();
+  }
+
+  async *#follow(listedTime: OplogTime): Batches {
+    const { clock, signal } = this.#context;
+    let isVerified = false;
+    while (!signal.aborted) {
+      for await (const { events, position } of this.#server.changes(this.#position)) {
+        for (const event of events) yield* this.#apply(event);
+        const isIdle = events.length === 0 && position !== undefined;
+        if (isIdle && compareOplogTimes(position.time, this.#position.time) > 0) this.#position = position;
+        const isDue = clock.monotonicMs() - this.#yieldedMs >= idleOffsetIntervalMs;
+        if (this.#pending.length > 0 || !this.#isKnownStored || isDue) yield* this.#flush();
+        const order = compareOplogTimes(this.#position.time, listedTime);
+        if (isVerified || order < 0 || (order === 0 && !isIdle)) continue;
+        isVerified = true;
+        this.#verify();
+        yield* this.#missingSnapshots();
+        // The cursor may have expired during the snapshots.
+        break;
+      }
+    }
+  }
+
+  async *#missingSnapshots(): Batches {
+    for (const [name, collection] of this.#listed) {
+      const known = this.#known.get(name);
+      if (!this.#takesSnapshots || (known !== undefined && known.isUnfinished !== true)) continue;
+      if (known === undefined) await this.#clear(collection, this.#position.time, "is read again");
+      yield* this.#snapshot(collection, collection.uuid);
+    }
+    this.#listed.clear();
+  }
+
+  /** A server that was created anew accepts old positions. Only the ids of its collections differ. */
+  #verify(): void {
+    for (const name of this.#unverified) {
+      const known = this.#known.get(name);
+      const uuid = this.#listed.get(name)?.uuid;
+      this.#verifyUuid(name, uuid);
+      if (known?.uuid === undefined) this.#setKnown(name, uuid === undefined ? undefined : { ...known, uuid });
+    }
+  }
+
+  #verifyUuid(name: string, uuid: string | undefined): void {
+    if ((this.#known.get(name)?.uuid ?? uuid) === uuid) return;
+    throw this.#lost(`${name} was removed or replaced without a change event, as on another or a restored server.`);
+  }
+
+  async *#apply(event: ChangeEvent): Batches {
+    const textOf = (name: string): string => bsonString(event.get(name)?.bytes ?? Buffer.alloc(4));
+    const after = positionOfToken(this.#driver.BSON.deserialize(event.get("_id")?.bytes ?? Buffer.of()));
+    const { time } = after;
+    const type = textOf("operationType");
+    const namespace = this.#capturedNamespace(event, "ns");
+    const uuid = collectionUuidOf(event);
+    const op = operations.get(type);
+    if (op !== undefined && namespace !== undefined) this.#addChange(op, namespace, time, event);
+    else if (type === "create" && namespace !== undefined) {
+      yield* this.#flush();
+      if (uuid === undefined || textOf("nsType") === "timeseries")
+        this.#status.setProblems([unreadableMessage(namespaceText(namespace))]);
+      else this.#created(namespaceText(namespace), uuid);
+    } else if (type === "drop" || type === "rename") {
+      const target = this.#capturedNamespace(event, "to");
+      if ((namespace ?? target) !== undefined) yield* this.#flush();
+      if (namespace !== undefined) await this.#removed(namespace, time, type === "drop" ? "was dropped" : "was renamed");
+      if (target !== undefined) yield* this.#renamedTo(target, time, uuid);
+    }
+    this.#position = after;
+  }
+
+  #addChange(op: string, namespace: Namespace, time: OplogTime, event: ChangeEvent): void {
+    const [name, uuid] = [namespaceText(namespace), collectionUuidOf(event)];
+    if (!this.#known.has(name)) {
+      // Its snapshot will have this change.
+      if (this.#listed.has(name)) return;
+      this.#setKnown(name, { uuid });
+    }
+    if (uuid !== undefined) this.#verifyUuid(name, uuid);
+    if (this.#skipped.has(op)) return;
+    if (op !== "d" && !isBsonDocument(event.get("fullDocument"))) {
+      // The lookup has found nothing, so a later event deletes the document or its collection.
+      if (!usesPostImages(this.#context.config)) return;
+      throw new ConfigurationRefused(
+        `The result of an update in ${name} is not stored, or has expired. Set capture.mode.full.update.type=lookup to continue. For later updates: ${storeImagesStatement(namespace)}`,
+      );
+    }
+    this.#pending.push(...this.#records.ofEvent(op, namespace, time, event));
+    this.#context.report({ newestChangeMs: time.t * 1000 });
+  }
+
+  #created(name: string, uuid: string): void {
+    this.#verifyUuid(name, uuid);
+    this.#setKnown(name, { uuid });
+    this.#listed.delete(name);
+    this.#unverified.delete(name);
+  }
+
+  async #removed(namespace: Namespace, time: OplogTime, cause: string): Promise<void> {
+    const name = namespaceText(namespace);
+    await this.#clear(namespace, time, cause);
+    this.#setKnown(name, undefined);
+    this.#listed.delete(name);
+    this.#unverified.delete(name);
+  }
+
+  async *#renamedTo(namespace: Namespace, time: OplogTime, uuid: string | undefined): Batches {
+    const name = namespaceText(namespace);
+    await this.#removed(namespace, time, "was replaced by a renamed collection");
+    if (this.#takesSnapshots) return yield* this.#snapshot(namespace, uuid);
+    this.#setKnown(name, { uuid });
+    this.#status.addDifference(`A collection was renamed to ${name}. Its documents are not written without snapshots.`);
+  }
+
+  /** Removes the collection's earlier documents from the copies, or reports that they remain. */
+  async #clear(namespace: Namespace, time: OplogTime, cause: string): Promise<void> {
+    const { kafka } = this.#context;
+    const [name, topic] = [namespaceText(namespace), this.#records.topicOf(namespace)];
+    if (!this.#known.has(name) && !(await hasEarlierRows(this.#context, topic))) return;
+    // A compacted topic refuses records without a key.
+    const isAllowed = !this.#skipped.has("t") && !((await hasRecords(kafka, topic)) && (await isCompacted(kafka, topic)));
+    if (isAllowed) this.#pending.push(this.#records.truncate(namespace, time));
+    else
+      this.#status.addDifference(
+        `The collection ${name} ${cause}, so copies may keep documents that no longer exist. With skipped.operations=none, a topic that is not compacted gets a truncate record.`,
+      );
+  }
+
+  async *#snapshot(namespace: Namespace, uuid: string | undefined): Batches {
+    const name = namespaceText(namespace);
+    // The truncate record is not repeated for an unfinished snapshot, so it comes first.
+    yield* this.#flush();
+    this.#setKnown(name, { uuid, isUnfinished: true });
+    for await (const documents of this.#server.documents(namespace)) {
+      for (const each of documents) this.#pending.push(this.#records.ofSnapshot(namespace, this.#position.time, each));
+      yield* this.#flush();
+    }
+    this.#setKnown(name, { uuid });
+    yield* this.#flush();
+  }
+
+  #setKnown(name: string, known: KnownCollection | undefined): void {
+    if (known === undefined) this.#known.delete(name);
+    else this.#known.set(name, known);
+    this.#isKnownStored = false;
+    if (this.#isEmptyReported) this.#status.setProblems([]);
+    this.#isEmptyReported = false;
+  }
+
+  *#flush(): Generator<SourceBatch> {
+    yield* this.#status.store();
+    if (!this.#isKnownStored) yield* this.#stored.store(new Map(this.#known));
+    this.#isKnownStored = true;
+    const records = this.#pending;
+    this.#pending = [];
+    this.#yieldedMs = this.#context.clock.monotonicMs();
+    yield { records, partition: this.#partition, offset: offsetOfPosition(this.#driver, this.#position) };
+  }
+
+  #capturedNamespace(event: ChangeEvent, field: "ns" | "to"): Namespace | undefined {
+    const value = event.get(field);
+    const { db, coll } = isBsonDocument(value) ? this.#driver.BSON.deserialize(value.bytes) : {};
+    return typeof coll === "string" && this.#isCaptured({ db, coll }) ? { db, coll } : undefined;
+  }
+
+  #lost(cause: string): ConfigurationRefused {
+    const { name } = this.#context;
+    return new ConfigurationRefused(
+      `${cause} Changes may be missing. To read all documents again: samsa connect stop ${name}; samsa connect offsets ${name} --reset; samsa connect resume ${name}`,
+    );
+  }
+}
+
+const unreadableMessage = (name: string): string =>
+  `${name} is not read, because views and time series have no change events. Add it to collection.exclude.list.`;

@@ -1,0 +1,22 @@
+/** The connector `mongodb`: documents of a MongoDB replica set and all their changes, in Debezium's envelope. */
+import { ConfigurationRefused, type SourceConnector, source } from "../../../connector/index.ts";
+import { checkMongoSource, topologyError } from "./checks.ts";
+import { CollectionReader } from "./collection-reader.ts";
+import { connectSource, mongoSourceRules, mongoSourceSettings } from "./settings.ts";
+
+export const mongodbSource = (version: string): SourceConnector<typeof mongoSourceSettings> =>
+  source({
+    config: mongoSourceSettings,
+    rules: mongoSourceRules,
+    doc: "Reads the documents of MongoDB collections, then all their changes.",
+    async check({ config, signal }) {
+      await using connection = await connectSource(config, signal);
+      return await checkMongoSource(connection, config);
+    },
+    async *read(context) {
+      await using connection = await connectSource(context.config, context.signal);
+      const error = await topologyError(connection);
+      if (error !== undefined) throw new ConfigurationRefused(error);
+      yield* new CollectionReader(context, connection, version).read();
+    },
+  });

@@ -1,0 +1,136 @@
+/**
+ * The commands that read a replica set. They return documents as bytes, which the driver's change streams cannot.
+ *
+ * Invariant: only data that a majority has stored is read, so a failover takes nothing back.
+ */
+import type { Document } from "mongodb";
+import { type MongoConnection, mongoErrorCodeOf } from "../connection.ts";
+import { type BsonValue, bsonFields } from "../documents/bson-to-json.ts";
+import { type OplogPosition, type OplogTime, positionOfToken } from "./position.ts";
+import {
+  isCollectionCaptured,
+  isDatabaseCaptured,
+  type MongoSourceSettings,
+  type Namespace,
+  usesPostImages,
+  usesPreImages,
+  watchedDatabase,
+} from "./settings.ts";
+
+export interface ListedCollection extends Namespace {
+  /** Undefined for views and time series, which have no change events. */
+  readonly uuid: string | undefined;
+  readonly storesImages: boolean;
+}
+
+export type ChangeEvent = ReadonlyMap<string, BsonValue>;
+
+export interface ChangeBatch {
+  readonly events: readonly ChangeEvent[];
+  /** After the events. Undefined before the server has searched, and if a large event continues in the next batch. */
+  readonly position: OplogPosition | undefined;
+}
+
+const awaitMs = 1000;
+const rawBatches = { fieldsAsRaw: { firstBatch: true, nextBatch: true }, promoteLongs: false, useBigInt64: false };
+const documentOperations = ["insert", "update", "replace", "delete"];
+
+export const isHistoryLost = (error: unknown): boolean => [136, 260, 280, 286].includes(mongoErrorCodeOf(error));
+
+export class ReplicaSet {
+  readonly #connection: MongoConnection;
+  readonly #config: MongoSourceSettings;
+
+  constructor(connection: MongoConnection, config: MongoSourceSettings) {
+    this.#connection = connection;
+    this.#config = config;
+  }
+
+  /** The time of the primary's last write. */
+  async lastWriteTime(): Promise<OplogTime> {
+    const { t, i } = (await this.#connection.client.db("admin").command({ hello: 1 })).lastWrite.opTime.ts;
+    return { t, i };
+  }
+
+  /** Those that the settings include. */
+  async collections(): Promise<ListedCollection[]> {
+    const { client } = this.#connection;
+    const only = watchedDatabase(this.#config);
+    const databases = only === undefined ? (await client.db().admin().listDatabases({ nameOnly: true })).databases : [{ name: only }];
+    const listed: ListedCollection[] = [];
+    for (const db of databases.map(({ name }) => name).filter(isDatabaseCaptured(this.#config))) {
+      for await (const { name, type, info, options } of client.db(db).listCollections({}, { nameOnly: false })) {
+        const uuid = type === "collection" ? info?.uuid?.toString("hex").replaceAll("-", "") : undefined;
+        listed.push({ db, coll: name, uuid, storesImages: options?.changeStreamPreAndPostImages?.enabled === true });
+      }
+    }
+    return listed.filter(isCollectionCaptured(this.#config));
+  }
+
+  /** Each document is at least as new as the call. A snapshot session would expire after five minutes. */
+  async *documents({ db, coll }: Namespace): AsyncGenerator<readonly Buffer[]> {
+    const afterClusterTime = new this.#connection.driver.Timestamp(await this.lastWriteTime());
+    const command = { find: coll, readConcern: { level: "majority", afterClusterTime } };
+    for await (const { documents } of this.#cursor(db, command, {})) yield documents;
+  }
+
+  /** Yields at least every second. It ends when the watched database is dropped. */
+  async *changes({ time, token }: OplogPosition): AsyncGenerator<ChangeBatch> {
+    const database = watchedDatabase(this.#config);
+    const stream = {
+      ...(token ? { startAfter: token } : { startAtOperationTime: new this.#connection.driver.Timestamp(time) }),
+      ...(database === undefined ? { allChangesForCluster: true } : {}),
+      fullDocument: usesPostImages(this.#config) ? "whenAvailable" : "updateLookup",
+      fullDocumentBeforeChange: usesPreImages(this.#config) ? "whenAvailable" : "off",
+      showExpandedEvents: true,
+    };
+    const pipeline = [{ $changeStream: stream }, ...this.#filter(), { $changeStreamSplitLargeEvent: {} }];
+    const command = { aggregate: 1, pipeline, cursor: { batchSize: 0 } };
+    let event = new Map<string, BsonValue>();
+    for await (const { documents, token, isFirst } of this.#cursor(database ?? "admin", command, { maxTimeMS: awaitMs })) {
+      const events: ChangeEvent[] = [];
+      for (const fragment of documents) {
+        for (const [name, value] of bsonFields(fragment)) event.set(name, value);
+        const split = event.get("splitEvent");
+        const { fragment: number, of } = split ? this.#connection.driver.BSON.deserialize(split.bytes) : {};
+        if (number !== of) continue;
+        events.push(event);
+        event = new Map();
+      }
+      yield { events, position: isFirst || token === undefined || event.size > 0 ? undefined : positionOfToken(token) };
+    }
+  }
+
+  /** Saves the transfer of other collections' documents. The reader applies all lists itself. */
+  #filter(): Document[] {
+    const patterns = this.#config["collection.include.list"];
+    if (patterns.length === 0) return [];
+    const regex = `^(?:${patterns.map((pattern) => `(?:${pattern})`).join("|")})$`;
+    const matches = { $regexMatch: { input: { $concat: ["$ns.db", ".", "$ns.coll"] }, regex, options: "i" } };
+    return [{ $match: { $or: [{ operationType: { $nin: documentOperations } }, { $expr: matches }] } }];
+  }
+
+  async *#cursor(
+    database: string,
+    command: Document,
+    more: Document,
+  ): AsyncGenerator<{ readonly documents: readonly Buffer[]; readonly token: Document | undefined; readonly isFirst: boolean }> {
+    const { client } = this.#connection;
+    const session = client.startSession({ causalConsistency: false });
+    const run = async (each: Document): Promise<Document> =>
+      (await client.db(database).command(each, { ...rawBatches, session })).cursor;
+    let cursor: Document | undefined;
+    const collectionOf = ({ ns }: Document): string => ns.slice(database.length + 1);
+    try {
+      for (cursor = await run(command); ; ) {
+        yield { documents: cursor.firstBatch ?? cursor.nextBatch, token: cursor.postBatchResumeToken, isFirst: "firstBatch" in cursor };
+        if (cursor.id.isZero()) return;
+        const batchSize = this.#config["max.batch.size"];
+        cursor = await run({ getMore: cursor.id, collection: collectionOf(cursor), batchSize, ...more });
+      }
+    } finally {
+      if (cursor?.id.isZero() === false) await run({ killCursors: collectionOf(cursor), cursors: [cursor.id] }).catch(() => {});
+      await session.endSession();
+    }
+  }
+}
