@@ -11,6 +11,8 @@ export type { ConfiguredConnector, StringMap, TargetState } from "./storage/conf
 export { asJsonObject, type JsonObject, toStringMap } from "./storage/json-objects.ts";
 export type { Status } from "./storage/statuses.ts";
 export type { StorageTopics } from "./storage/storage.ts";
+export { type CustomTransform, customTransformPlugin } from "./transforms/custom-transform.ts";
+export type { TransformPlugin } from "./transforms/index.ts";
 export type { OffsetEntry } from "./worker/connector-offsets.ts";
 export { Worker, type WorkerOptions } from "./worker/worker.ts";
 export { levelNamed } from "./worker/worker-loggers.ts";

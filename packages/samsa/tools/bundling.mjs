@@ -16,7 +16,7 @@ export const bundling = {
   bundle: true,
   platform: "node",
   target: "node24",
-  external: ["@node-rs/crc32", "snappy", "lz4-napi", "@opentelemetry/api", "mongodb"],
+  external: ["@node-rs/crc32", "snappy", "lz4-napi", "@opentelemetry/api"],
   alias: {
     "node:module": join(tools, "node-module.mjs"),
     "node-gyp-build-optional-packages": join(tools, "lmdb-binary.mjs"),

@@ -3,5 +3,5 @@
  * path. An outdated Node lacks `getBuiltinModule`, and must get far enough to print that it is too old.
  */
 const module = process.getBuiltinModule?.("node:module") ?? {};
-export const { createRequire, registerHooks } = module;
+export const { createRequire, findPackageJSON, registerHooks } = module;
 export default module;

@@ -36,6 +36,7 @@ export const paths = {
   streamsTests: join(cacheDirectory, "streams-tests"),
   streamsTestDriver: join(cacheDirectory, "streams-test-driver"),
   kubernetes: join(cacheDirectory, "kubernetes"),
+  mongodb: join(cacheDirectory, "mongodb"),
   postgres: join(cacheDirectory, "postgres"),
   registryClients: join(cacheDirectory, "registry-clients"),
   search: join(cacheDirectory, "search"),
@@ -359,6 +360,7 @@ export type Prerequisite =
   | "prometheus"
   | "systemd"
   | "kubernetes"
+  | "mongodb"
   | "postgres"
   | "registry-clients"
   | "postgres-server"
@@ -399,6 +401,7 @@ export function install(needs: readonly Prerequisite[]): void {
     if (need === "redis") debian("redis-server", ["redis-server"]);
     if (need === "chromium") debian("chromium", ["chromium"]);
     if (need === "systemd") debian("systemd-analyze", ["systemd"]);
+    if (need === "mongodb") installConda(paths.mongodb, ["mongodb"]);
     if (need === "kubernetes") installKubernetes();
     if (need === "prometheus") debian("prometheus", ["prometheus"]);
     console.log(`installed ${need} (${((Date.now() - startedMs) / 1000).toFixed(1)} s)`);

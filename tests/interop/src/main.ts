@@ -119,6 +119,14 @@ const suites: readonly Suite[] = [
   ...onMysql("kills", "binlog-kills"),
   ...onMysql("setups", "binlog-setups"),
   { name: "sink-values", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
+  { name: "mongodb-setups", needs: ["mongodb", "postgres-server", "redis"], brokers: ["samsa"] },
+  { name: "mongodb-kills", needs: ["mongodb"], brokers: ["samsa"] },
+  { name: "faulty-connectors", needs: [], brokers: ["samsa"] },
+  {
+    name: "built-in-connectors",
+    needs: ["postgres-server", "mariadb", "mongodb", "redis", "search"],
+    brokers: ["samsa"],
+  },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
     name: "long-unknown-responses",

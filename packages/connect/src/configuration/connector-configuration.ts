@@ -92,7 +92,7 @@ export async function readConfiguration(
   else if (!framework.errors.some(({ setting }) => setting === "topics.regex"))
     errors.push(...wrongTopics(framework.values));
   errors.push(...wrongNames(deadLetterTopic, framework.values[deadLetterTopic]));
-  const chain = transformChain(framework.values, given, () => world.clock.nowMs());
+  const chain = transformChain(framework.values, given, () => world.clock.nowMs(), plugins.transforms);
   errors.push(...chain.errors);
   const used: Record<string, SettingDefinitions[string]> = {};
   const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];

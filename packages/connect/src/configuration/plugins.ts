@@ -1,7 +1,7 @@
 /** All that a configuration can name: connectors, converters, transforms and predicates. */
 import type { SettingDefinitions, SinkConnector, SourceConnector } from "../connector/index.ts";
 import { converters, headerConverters } from "../converters/index.ts";
-import { predicates, transforms } from "../transforms/index.ts";
+import { predicates, type TransformPlugin, transforms } from "../transforms/index.ts";
 import { didYouMean } from "./nearest-name.ts";
 
 export interface ConnectorPlugin {
@@ -41,9 +41,11 @@ export function findPlugin<Plugin extends Named>(plugins: readonly Plugin[], wri
 
 export class Plugins {
   readonly connectors: readonly ConnectorPlugin[];
+  readonly transforms: readonly TransformPlugin[];
   readonly #version: string;
 
-  constructor(connectors: readonly ConnectorPlugin[], version: string) {
+  constructor(connectors: readonly ConnectorPlugin[], version: string, customTransforms: readonly TransformPlugin[] = []) {
+    this.transforms = [...customTransforms, ...transforms];
     this.connectors = connectors;
     this.#version = version;
   }
@@ -65,7 +67,7 @@ export class Plugins {
   other(written: string): { readonly config: SettingDefinitions } | undefined {
     const name = written.replace(/\$(?:Key|Value)$/, "");
     return (
-      findPlugin(transforms, name) ??
+      findPlugin(this.transforms, name) ??
       findPlugin(predicates, name) ??
       findPlugin(converters, name) ??
       findPlugin(headerConverters, name)
@@ -83,7 +85,7 @@ export class Plugins {
       plugins.map(({ names }) => ({ class: names.at(-1) ?? "", type, version: this.#version })).toSorted(byName);
     return [
       ...connectors,
-      ...transforms
+      ...this.transforms
         .flatMap(({ names, hasSides }) => {
           const name = names.at(-1) ?? "";
           const classes = hasSides === true ? [`${name}$Key`, `${name}$Value`] : [name];

@@ -50,9 +50,9 @@ interface Named {
 }
 
 /** `InsertField$Key`, or `InsertField.Key` where `$` needs quotes. Without a side it is that of the value. */
-function transformNamed(written: string): Named | undefined {
+function transformNamed(available: readonly TransformPlugin[], written: string): Named | undefined {
   const [, name = "", side = "Value"] = /^(.*?)(?:[$.](Key|Value))?$/s.exec(written) ?? [];
-  const plugin = findPlugin(transforms, name);
+  const plugin = findPlugin(available, name);
   return plugin && { plugin, side: side === "Key" ? "key" : "value" };
 }
 
@@ -60,6 +60,7 @@ export function transformChain(
   requested: { readonly transforms: readonly string[]; readonly predicates: readonly string[] },
   given: RawSettings,
   nowMs: () => number,
+  available: readonly TransformPlugin[] = transforms,
 ): TransformChain {
   const errors: SettingError[] = [];
   const definitions: Record<string, SettingDefinitions[string]> = {};
@@ -100,10 +101,10 @@ export function transformChain(
   const steps: ChainStep[] = [];
   for (const name of requested.transforms) {
     const prefix = `transforms.${name}.`;
-    const found = transformNamed(given.texts[`${prefix}type`] ?? "");
+    const found = transformNamed(available, given.texts[`${prefix}type`] ?? "");
     declare(prefix, { ...found?.plugin.config, ...transformSettings });
     if (found === undefined) {
-      unknown(`${prefix}type`, shortNames(transforms));
+      unknown(`${prefix}type`, shortNames(available));
       continue;
     }
     const { plugin, side } = found;

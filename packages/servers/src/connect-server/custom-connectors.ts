@@ -1,42 +1,93 @@
-/** Connectors of the user: each TypeScript or JavaScript file of a folder exports one as its default. */
-import { readdirSync } from "node:fs";
-import { type ResolveHookSync, registerHooks } from "node:module";
-import { resolve as absolute, join, parse, relative } from "node:path";
+/**
+ * Connectors and transforms of the user. Each TypeScript or JavaScript file of a folder exports one as its default, and an
+ * npm package exports any number.
+ */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { findPackageJSON, type ResolveHookSync, registerHooks } from "node:module";
+import { resolve as absolute, isAbsolute, join, parse, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { StartError } from "@samsa/commands/calling";
-import { type ConnectorPlugin, messageWithCauses } from "@samsa/connect";
+import {
+  type ConnectorPlugin,
+  type CustomTransform,
+  customTransformPlugin,
+  messageWithCauses,
+  type TransformPlugin,
+} from "@samsa/connect";
 import type { SinkConnector, SourceConnector } from "@samsa/connect/connector";
 
+type Definition = SourceConnector | SinkConnector | CustomTransform;
+
+interface FoundPlugin {
+  readonly name: string;
+  readonly definition: Definition;
+  /** The file or the package. */
+  readonly origin: string;
+  readonly version: string;
+}
+
+export interface CustomPlugins {
+  readonly connectors: readonly ConnectorPlugin[];
+  readonly transforms: readonly TransformPlugin[];
+}
+
 const endings: ReadonlySet<string> = new Set([".ts", ".mts", ".js", ".mjs"]);
+const declarations = "source({…}), sink({…}) or transform(…) of samsa/connect";
 
 /**
- * `files`: the folders that connectors write to. Rejects with `StartError` if a file cannot be loaded, or if a connector
- * could write one that is.
+ * `sources`: folders and packages. `files`: the folders that connectors write to. Rejects with `StartError` if a file
+ * cannot be loaded, or if a connector could write one that is.
  */
-export async function loadCustomConnectors(
-  folders: readonly string[],
-  files: readonly string[],
-): Promise<ConnectorPlugin[]> {
-  for (const folder of folders) {
-    const open = files.find((each) => !relative(absolute(each), absolute(folder)).startsWith(".."));
-    if (open !== undefined)
-      throw new StartError(
-        `--connectors ${folder} is in --files ${open}, where every connector can write, and so add code. Choose separate folders.`,
-      );
+export async function loadCustomPlugins(sources: readonly string[], files: readonly string[]): Promise<CustomPlugins> {
+  if (sources.length > 0) registerHooks({ resolve });
+  const found: FoundPlugin[] = [];
+  for (const source of sources) {
+    const npm = packageOf(source);
+    for (const location of npm === undefined ? [source] : [npm.manifest, join(npm.folder, "node_modules")]) {
+      const open = files.find((each) => !relative(absolute(each), absolute(location)).startsWith(".."));
+      if (open !== undefined)
+        throw new StartError(
+          `--connectors ${source} is in --files ${open}, where every connector can write, and so add code. Choose separate folders.`,
+        );
+    }
+    found.push(...(await (npm === undefined ? loadFolder(source) : loadPackage(npm))));
   }
-  if (folders.length > 0) registerHooks({ resolve });
-  const plugins: ConnectorPlugin[] = [];
-  for (const folder of folders) {
-    for (const file of filesIn(folder)) {
-      const connector = await load(file);
-      const { name } = parse(file);
-      if (plugins.some((plugin) => plugin.name === name))
-        throw new StartError(`Two connectors are called ${name}; ${file} is the second one.`);
-      const { type, version = "1" } = connector;
-      plugins.push({ name, type, version, replaces: [], load: async () => connector });
+  const connectors: ConnectorPlugin[] = [];
+  const transforms: TransformPlugin[] = [];
+  for (const { name, definition, origin, version } of found) {
+    const first = found.find((each) => each.name === name);
+    if (first?.origin !== origin || first.definition !== definition)
+      throw new StartError(`Two connectors are called ${name}; ${origin} is the second one.`);
+    if (definition.type === "transform") transforms.push(customTransformPlugin(name, definition));
+    else {
+      const { type } = definition;
+      connectors.push({ name, type, version: definition.version ?? version, replaces: [], load: async () => definition });
     }
   }
-  return plugins;
+  return { connectors, transforms };
+}
+
+interface NpmPackage {
+  readonly name: string;
+  /** The folder from which it is resolved. */
+  readonly folder: string;
+  readonly manifest: string;
+}
+
+/** Undefined for a folder. In an npm script, the command line has already put the caller's directory before the name. */
+function packageOf(source: string): NpmPackage | undefined {
+  const [, before = "", name] = /^(.*?\/)??((?:@[\w.~-]+\/)?\w[\w.~-]*)$/.exec(source.replaceAll(sep, "/")) ?? [];
+  if (name === undefined || existsSync(source) || (before !== "" && !isAbsolute(before))) return undefined;
+  const folder = absolute(before);
+  try {
+    const manifest = findPackageJSON(name, pathToFileURL(join(folder, "package.json")));
+    if (manifest !== undefined) return { name, folder, manifest };
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
+  }
+  throw new StartError(
+    `--connectors ${source} is neither a folder nor an installed package. If it is a package: npm install ${name}`,
+  );
 }
 
 /** In the sources, the name `samsa` is that of the published package only at the root of the repository. */
@@ -44,8 +95,15 @@ const packageUrl = import.meta.url.endsWith(".ts")
   ? new URL("../../../../package.json", import.meta.url).href
   : import.meta.url;
 
+/** Lets `import` resolve a package from the user's folder instead of this file. */
+const packageScheme = "samsa-package:";
+
 /** Connectors find this package even if none is installed beside them, as with `npx samsa`. */
 const resolve: ResolveHookSync = (specifier, context, nextResolve) => {
+  if (specifier.startsWith(packageScheme)) {
+    const { pathname, searchParams } = new URL(specifier);
+    return nextResolve(pathname, { ...context, parentURL: searchParams.get("from") ?? undefined });
+  }
   try {
     return nextResolve(specifier, context);
   } catch (error) {
@@ -65,15 +123,41 @@ function filesIn(folder: string): string[] {
   }
 }
 
-async function load(file: string): Promise<SourceConnector | SinkConnector> {
-  const module = await import(pathToFileURL(file).href).catch((error: unknown) => {
-    throw new StartError(`${file} cannot be loaded: ${messageWithCauses(error)}`, { cause: error });
+function importOrRefuse(specifier: string, origin: string): Promise<Readonly<Record<string, unknown>>> {
+  return import(specifier).catch((error: unknown) => {
+    throw new StartError(`${origin} cannot be loaded: ${messageWithCauses(error)}`, { cause: error });
   });
-  const connector: Partial<SourceConnector | SinkConnector> = module.default ?? {};
-  const isSource = connector.type === "source" && typeof connector.read === "function";
-  const isSink = connector.type === "sink" && (connector.write ?? connector.open) !== undefined;
-  if ((isSource || isSink) && typeof connector.config === "object") return connector as SourceConnector | SinkConnector;
-  throw new StartError(
-    `${file} is not a connector: its default export must be source({…}) or sink({…}) of samsa/connect.`,
+}
+
+async function loadFolder(folder: string): Promise<FoundPlugin[]> {
+  const found: FoundPlugin[] = [];
+  for (const file of filesIn(folder)) {
+    const { default: definition } = await importOrRefuse(pathToFileURL(file).href, file);
+    if (!isDefinition(definition))
+      throw new StartError(`${file} is not a connector: its default export must be ${declarations}.`);
+    found.push({ name: parse(file).name, definition, origin: file, version: "1" });
+  }
+  return found;
+}
+
+/** The default export has the package's short name, and other exports have their own. */
+async function loadPackage({ name, folder, manifest }: NpmPackage): Promise<FoundPlugin[]> {
+  const from = new URLSearchParams({ from: pathToFileURL(join(folder, "package.json")).href });
+  const { "module.exports": commonJs, ...module } = await importOrRefuse(`${packageScheme}${name}?${from}`, name);
+  const exported = commonJs === undefined || isDefinition(commonJs) ? module : (commonJs as object);
+  const { version = "1" } = JSON.parse(readFileSync(manifest, "utf8"));
+  const shortName = name.replace(/^(?:@[^/]+\/)?(?:samsa-(?:connector|transform)-)?/, "");
+  const found = Object.entries(exported).flatMap(([key, definition]) =>
+    isDefinition(definition) ? [{ name: key === "default" ? shortName : key, definition, origin: name, version }] : [],
   );
+  if (found.length === 0) throw new StartError(`The package ${name} does not export ${declarations}.`);
+  return found;
+}
+
+function isDefinition(value: unknown): value is Definition {
+  const given = (value ?? {}) as Partial<Definition>;
+  if (typeof given.config !== "object") return false;
+  if (given.type === "transform") return typeof given.apply === "function";
+  if (given.type === "source") return typeof given.read === "function";
+  return given.type === "sink" && (given.write ?? given.open) !== undefined;
 }

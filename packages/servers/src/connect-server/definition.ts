@@ -21,8 +21,8 @@ const options = {
     ...{ key: "samsa.connect.files", isList: true, isPath: true },
   },
   connectors: {
-    flags: "--connectors <folder>",
-    description: "a folder with custom connectors, one in each file",
+    flags: "--connectors <source>",
+    description: "a folder or an installed npm package with custom connectors and transforms",
     ...{ key: "samsa.connect.connectors", isList: true, isPath: true },
   },
   webhooks: {

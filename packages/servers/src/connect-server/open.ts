@@ -11,7 +11,7 @@ import type { OpenServer, ServerContext, SiblingServer } from "../server-setup/s
 import { advertisedHost } from "../settings/machine-name.ts";
 import { allowedPathResolver, secretsOf } from "./allowed-files.ts";
 import { allowedAddressResolver } from "./allowed-ports.ts";
-import { loadCustomConnectors } from "./custom-connectors.ts";
+import { loadCustomPlugins } from "./custom-connectors.ts";
 import type { ConnectSettings } from "./definition.ts";
 import { createAuthenticator } from "./login.ts";
 import { objectStoresOf } from "./object-stores.ts";
@@ -26,10 +26,8 @@ export async function open(
 ): Promise<OpenServer> {
   const { commandConfig, endpoint } = options;
   const properties = workerProperties(commandConfig);
-  const plugins = new Plugins(
-    [...(await loadCustomConnectors(options.connectors ?? [], options.files ?? [])), ...builtInConnectors(version)],
-    version,
-  );
+  const custom = await loadCustomPlugins(options.connectors ?? [], options.files ?? []);
+  const plugins = new Plugins([...custom.connectors, ...builtInConnectors(version)], version, custom.transforms);
   const secrets = secretsOf(options.secretEnv ?? [], options.secretFile ?? []);
   const allowedPath = allowedPathResolver(options.files ?? []);
   const access = {

@@ -247,10 +247,16 @@ test("the webhook source verifies signatures and releases its port when it is re
   assert.equal(await post("base64", sign("base64").digest("base64")), 200);
   assert.equal(await post("changed", sign("change").digest("hex")), 401);
   assert.equal(await post("unsigned", ""), 401);
-  const records = await opened.read("signed", 3);
+  const stripe = { "signature.header": "X-Other", "signature.scheme": "stripe", "secret.alternatives": "old, s3cret" };
+  await opened.worker.configure("signed", { ...config, ...stripe, secret: "new", format: "form" });
+  const seconds = Math.round(opened.kafka.cluster.world.clock.nowMs() / 1000);
+  const postAt = (time: number) => post("a=1+2", `t=${time},v1=${sign(`${time}.a=1+2`).digest("hex")}`);
+  await until(opened.kafka, async () => (await postAt(seconds)) === 200);
+  assert.equal(await postAt(seconds - 400), 401);
+  const records = await opened.read("signed", 4);
   assert.deepEqual(
     records.map(({ value }) => value),
-    ["hex X-Signature", "hex X-Other", "base64"],
+    ["hex X-Signature", "hex X-Other", "base64", '{"a":"1 2"}'],
   );
   await opened.worker.delete("signed");
 });

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 // biome-ignore-end lint/style/noRestrictedImports: as above
 import type { ListenAddress } from "../../connector/index.ts";
-import { hasSecret, hasSignature, type RequestHeaders, type WebhookAuthRules } from "./sender-check.ts";
+import { hasSecret, isSigned, type RequestHeaders, signatureError, type WebhookAuthRules } from "./sender-check.ts";
 
 export interface WebhookRules extends WebhookAuthRules {
   readonly path: string;
@@ -89,18 +89,18 @@ export class WebhookServer {
     }
     const { headers } = request;
     const body = Buffer.concat(chunks);
-    if (this.#rules.signatureHeader !== "" && !hasSignature(headers, body, this.#rules))
-      return refuse(request, response, [401, `The header ${this.#rules.signatureHeader} has no valid signature.`]);
+    const error = isSigned(this.#rules) ? signatureError(headers, body, this.#rules) : undefined;
+    if (error !== undefined) return refuse(request, response, [401, error]);
     this.#received.push({ headers, body, answer: (status, reason) => result(response, [status, reason]) });
     this.#wake();
   }
 
   /** What can be said before the body is read. */
   #refusalOf({ url = "", method = "", headers }: IncomingMessage): Refusal | undefined {
-    const { path, bodyBytesMax, signatureHeader } = this.#rules;
+    const { path, bodyBytesMax } = this.#rules;
     if (url.replace(/\?.*$/s, "") !== path) return [404, "There is no webhook at this path."];
     if (!methods.has(method)) return [405, "A webhook accepts only POST and PUT."];
-    if (signatureHeader === "" && !hasSecret(headers, this.#rules))
+    if (!isSigned(this.#rules) && !hasSecret(headers, this.#rules))
       return [401, `The header ${this.#rules.secretHeader} does not have the secret.`];
     if ((headers["content-encoding"] ?? "identity") !== "identity")
       return [415, "Compressed bodies are not supported."];

@@ -7,15 +7,17 @@
 
 import { parseLosslessJson } from "@samsa/values";
 import { messageWithCauses } from "../../connect-error.ts";
-import { type Header, type Schema, type SourceRecord, source } from "../../connector/index.ts";
+import { type Header, type Schema, type Settings, type SourceRecord, source } from "../../connector/index.ts";
 import { withKey } from "../record-key.ts";
+import { parseFormBody } from "./form-body.ts";
+import { standardWebhooksKey } from "./sender-check.ts";
 import { type WebhookRequest, type WebhookRules, WebhookServer } from "./webhook-server.ts";
 
 const text: Schema = { type: "string", optional: false };
 const bytes: Schema = { type: "bytes", optional: false };
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
-const formats = ["json", "text", "bytes"] as const;
+const formats = ["json", "text", "bytes", "form"] as const;
 type Format = (typeof formats)[number];
 
 const definitions = {
@@ -40,6 +42,12 @@ const definitions = {
     importance: "high",
     doc: "The shared secret. Senders send it, or sign their requests with it.",
   },
+  "secret.alternatives": {
+    type: "password",
+    optional: true,
+    importance: "low",
+    doc: "Further valid secrets, separated by commas, such as the old one while senders change to a new one.",
+  },
   "secret.header": {
     type: "string",
     default: "Authorization",
@@ -54,12 +62,26 @@ const definitions = {
     doc: "The header with the HMAC-SHA256 of the body, such as X-Hub-Signature-256, for senders that sign instead.",
     check: (name: string) => (name === "" ? undefined : wrongHeaderName(name)),
   },
+  "signature.scheme": {
+    type: "string",
+    default: "body",
+    values: ["body", "stripe", "standard"],
+    importance: "medium",
+    doc: "What senders sign: only the body (in signature.header), or also a timestamp, as Stripe and Standard Webhooks do.",
+  },
+  "signature.tolerance.ms": {
+    type: "long",
+    default: 300_000,
+    min: 1000,
+    importance: "low",
+    doc: "How much a signed timestamp may differ from the worker's clock.",
+  },
   format: {
     type: "string",
     default: "json",
     values: formats,
     importance: "medium",
-    doc: "The format of request bodies.",
+    doc: "The format of request bodies. A form becomes an object of texts.",
   },
   key: { type: "string", default: "", importance: "medium", doc: "The field that becomes the key." },
   headers: {
@@ -82,6 +104,8 @@ export const webhookSource = source({
   config: definitions,
   doc: "Writes HTTP requests from other systems to a topic.",
   check({ config, allowedAddress }) {
+    if (/^standard$/i.test(config["signature.scheme"]) && !secretsOf(config).every(standardWebhooksKey))
+      return [{ setting: "secret", message: "Each secret of Standard Webhooks is base64, usually after whsec_." }];
     try {
       allowedAddress(config.port);
       return [];
@@ -89,13 +113,16 @@ export const webhookSource = source({
       return [{ setting: "port", message: messageWithCauses(error) }];
     }
   },
-  async *read({ config, offset, signal, allowedAddress, onCommitted }) {
+  async *read({ config, offset, signal, clock, allowedAddress, onCommitted }) {
     const address = allowedAddress(config.port);
     const format = config.format.toLowerCase() as Format;
     const rules: WebhookRules = {
       path: config.path,
       bodyBytesMax: config["body.bytes.max"],
-      secret: config.secret,
+      secrets: secretsOf(config),
+      scheme: config["signature.scheme"].toLowerCase() as WebhookRules["scheme"],
+      toleranceMs: config["signature.tolerance.ms"],
+      nowMs: () => clock.nowMs(),
       secretHeader: config["secret.header"].toLowerCase(),
       signatureHeader: config["signature.header"].toLowerCase(),
     };
@@ -120,6 +147,12 @@ export const webhookSource = source({
   },
 });
 
+function secretsOf({ secret, "secret.alternatives": others = "" }: Settings<typeof definitions>): string[] {
+  return [secret, ...others.split(",").flatMap((each) => each.trim() || [])];
+}
+
+const formatNames: Readonly<Partial<Record<Format, string>>> = { json: "JSON", form: "a URL-encoded form" };
+
 interface RecordRules {
   readonly format: Format;
   readonly key: string;
@@ -137,9 +170,10 @@ function recordOf(request: WebhookRequest, { format, key, headers: names }: Reco
   try {
     const content = utf8.decode(body);
     if (format === "text") return { ...common, value: { schema: text, value: content } };
-    return withKey({ ...common, value: { value: parseLosslessJson(content) } }, key);
+    const value = format === "form" ? parseFormBody(content) : parseLosslessJson(content);
+    return withKey({ ...common, value: { value } }, key);
   } catch (error) {
-    const refused = `The body is not ${format === "json" ? "JSON" : "UTF-8"}: ${messageWithCauses(error)}`;
+    const refused = `The body is not ${formatNames[format] ?? "UTF-8"}: ${messageWithCauses(error)}`;
     return { ...common, value: { schema: bytes, value: body }, refused };
   }
 }

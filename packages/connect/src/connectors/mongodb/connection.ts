@@ -1,4 +1,6 @@
 /** Connects to MongoDB with its driver, which is an optional peer dependency. */
+// biome-ignore lint/style/noRestrictedImports: the driver is not bundled
+import { createRequire } from "node:module";
 import type * as driverModule from "mongodb";
 import type { MongoClient, MongoClientOptions } from "mongodb";
 import { ConfigurationRefused } from "../../connector/index.ts";
@@ -28,7 +30,8 @@ export function databaseOfUrl(url: string): string | undefined {
 /** Some options would give a configuration the worker's files or its cloud credentials. */
 export function mongoUrlError(url: string): string | undefined {
   const options = partsOf(url)?.options;
-  if (options === undefined) return "The value must have the form mongodb://user:password@host:port/database";
+  // The driver would find other options in a URL with these characters.
+  if (options === undefined || /[\s#]|\?.*\?/.test(url)) return "The value must have the form mongodb://user:password@host:port/database";
   for (const [name, value] of options) {
     if (/(?:file|path)$/i.test(name))
       return "Connectors cannot name files of the worker. Write the CA into ssl.truststore.certificates, as PEM.";
@@ -38,9 +41,10 @@ export function mongoUrlError(url: string): string | undefined {
   return undefined;
 }
 
-async function loadDriver(): Promise<MongoDriver> {
+/** Bundlers of applications would fail at an import of a package that is not installed. */
+function loadDriver(): MongoDriver {
   try {
-    return await import("mongodb");
+    return createRequire(import.meta.url)("mongodb");
   } catch (error) {
     if (!/MODULE_NOT_FOUND$/.test(String((error as NodeJS.ErrnoException).code))) throw error;
     throw new ConfigurationRefused(
@@ -55,7 +59,7 @@ export async function connectToMongo(
   { ca, ...options }: Pick<MongoClientOptions, "auth" | "authSource" | "tls"> & { readonly ca: string | undefined },
   signal: AbortSignal,
 ): Promise<MongoConnection> {
-  const driver = await loadDriver();
+  const driver = loadDriver();
   signal.throwIfAborted();
   const client = new driver.MongoClient(url, {
     ...(/serverSelectionTimeoutMS=/i.test(url) ? {} : { serverSelectionTimeoutMS: serverSelectionTimeoutMs }),

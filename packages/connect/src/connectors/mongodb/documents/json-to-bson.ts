@@ -57,7 +57,7 @@ function typedValue(driver: MongoDriver, marker: string, fields: BsonDocument): 
     return member;
   };
   const inner = (name: string): unknown => (value instanceof Map ? value.get(name) : undefined);
-  if (fields.keys().some((name) => name !== marker && !/^\$(?:type|options|scope)$/.test(name))) return fields;
+  if ([...fields.keys()].some((name) => name !== marker && !/^\$(?:type|options|scope)$/.test(name))) return fields;
   switch (marker) {
     case "$oid":
       return driver.ObjectId.createFromHexString(textOf(value));

@@ -45,7 +45,7 @@ function statementOf({ id, document, unchanged }: DocumentWrite): Document {
   const q = { _id: { $eq: id } };
   if (document === undefined) return { q, limit: 1 };
   // A replacement cannot have top-level names with a dollar sign.
-  if (unchanged.length === 0 && !document.keys().some((name) => name.startsWith("$")))
+  if (unchanged.length === 0 && ![...document.keys()].some((name) => name.startsWith("$")))
     return { q, u: document, upsert: true };
   let input: Document = { $literal: document };
   for (const name of unchanged) {
@@ -94,7 +94,7 @@ async function sendCommand(
   writes: readonly DocumentWrite[],
 ): Promise<DocumentWrite[]> {
   // The server would replace such a timestamp with its time. Older servers do not know the option.
-  const bypasses = writes.some(({ document }) => document?.values().some((each) => isEmptyTimestamp(driver, each)));
+  const bypasses = writes.some(({ document }) => [...(document?.values() ?? [])].some((each) => isEmptyTimestamp(driver, each)));
   const command = { [kind]: collection, [`${kind}s`]: writes.map(statementOf) };
   const { writeErrors = [], upserted = [] } = await runWriteCommand(
     database,

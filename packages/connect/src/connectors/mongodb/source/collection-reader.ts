@@ -289,6 +289,7 @@ export class CollectionReader {
   }
 
   *#flush(): Generator<SourceBatch> {
+    if (!this.#isKnownStored) this.#reportSharedTopics();
     yield* this.#status.store();
     if (!this.#isKnownStored) yield* this.#stored.store(new Map(this.#known));
     this.#isKnownStored = true;
@@ -296,6 +297,14 @@ export class CollectionReader {
     this.#pending = [];
     this.#yieldedMs = this.#context.clock.monotonicMs();
     yield { records, partition: this.#partition, offset: offsetOfPosition(this.#driver, this.#position) };
+  }
+
+  #reportSharedTopics(): void {
+    for (const [topic, names] of Map.groupBy(this.#known.keys(), (name) => this.#records.topicOf(namespaceOf(name))))
+      if (names.length > 1)
+        this.#status.addDifference(
+          `The collections ${names.join(" and ")} share the topic ${topic}, so documents with equal ids replace each other. Read them with separate connectors.`,
+        );
   }
 
   #capturedNamespace(event: ChangeEvent, field: "ns" | "to"): Namespace | undefined {

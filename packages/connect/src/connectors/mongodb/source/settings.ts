@@ -17,11 +17,11 @@ const list = { type: "list", default: [], importance: "medium", group: "Collecti
 
 export const mongoSourceSettings = {
   url: {
-    ...{ ...connection, type: "password", importance: "high", check: mongoUrlError },
+    ...connection, type: "password", importance: "high", check: mongoUrlError,
     doc: "The replica set, as mongodb://user:password@host:port/database. Without a database, all are read.",
   },
   "mongodb.connection.string": {
-    ...{ ...connection, type: "password", check: mongoUrlError },
+    ...connection, type: "password", check: mongoUrlError,
     doc: "Instead of url. Its database does not limit what is read.",
   },
   "mongodb.user": { ...connection, type: "string", doc: "The user, if the URL has none." },
@@ -30,7 +30,7 @@ export const mongoSourceSettings = {
   "mongodb.ssl.enabled": { type: "boolean", default: false, group: "Connection", doc: "The same as tls=true in the URL." },
   "ssl.truststore.certificates": trustedCertificates,
   "topic.prefix": {
-    ...{ type: "string", optional: true, importance: "medium", group: "Topics" },
+    type: "string", optional: true, importance: "medium", group: "Topics",
     doc: "Topics are named PREFIX.DATABASE.COLLECTION. By default, the connector's name.",
   },
   "database.include.list": { ...list, doc: "Regular expressions for the databases to read." },
@@ -38,7 +38,7 @@ export const mongoSourceSettings = {
   "collection.include.list": { ...list, importance: "high", doc: "Regular expressions for DATABASE.COLLECTION to read." },
   "collection.exclude.list": { ...list, doc: "Regular expressions for DATABASE.COLLECTION to skip." },
   "capture.scope": {
-    ...{ type: "string", default: "deployment", values: ["deployment", "database"], group: "Collections" },
+    type: "string", default: "deployment", values: ["deployment", "database"], group: "Collections",
     doc: "With database, only capture.target is read, and the user needs privileges only there.",
   },
   "capture.target": { type: "string", optional: true, group: "Collections", doc: "The database for capture.scope." },
@@ -50,11 +50,11 @@ export const mongoSourceSettings = {
     doc: "Whether records also have the document before a change, in collections that store it.",
   },
   "capture.mode.full.update.type": {
-    ...{ type: "string", default: "lookup", values: ["lookup", "post_image"], group: "Replication" },
+    type: "string", default: "lookup", values: ["lookup", "post_image"], group: "Replication",
     doc: "Whether an update has the current document (lookup), or exactly its own result, which the collection must store.",
   },
   "document.format": {
-    ...{ type: "string", default: "string", values: ["row", "string"], importance: "medium", group: "Values" },
+    type: "string", default: "string", values: ["row", "string"], importance: "medium", group: "Values",
     doc: "Whether before and after are rows with the columns id and document, or only the document's JSON as in Debezium.",
   },
   "snapshot.mode": snapshotMode,

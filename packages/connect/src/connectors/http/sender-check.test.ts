@@ -1,0 +1,56 @@
+/** The signatures of Stripe and Standard Webhooks, and form bodies. */
+import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
+import { test } from "node:test";
+import { parseFormBody } from "./form-body.ts";
+import { hasSecret, type RequestHeaders, signatureError, type WebhookAuthRules } from "./sender-check.ts";
+
+const seconds = 1_614_265_330;
+const rules = (scheme: WebhookAuthRules["scheme"], secrets: string[], lateMs = 0): WebhookAuthRules => ({
+  ...{ scheme, secrets, secretHeader: "authorization", signatureHeader: "", toleranceMs: 300_000 },
+  nowMs: () => seconds * 1000 + lateMs,
+});
+
+test("a Standard Webhooks signature covers id, timestamp and body, and expires", () => {
+  // The example of the specification's libraries.
+  const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
+  const body = Buffer.from('{"test": 2432232314}');
+  const signature = "v1a,other v1,AAAA v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=";
+  const headersOf = (prefix: string): RequestHeaders => ({
+    [`${prefix}-id`]: "msg_p5jXN8AQM9LWM0D4loKWxJek",
+    [`${prefix}-timestamp`]: String(seconds),
+    [`${prefix}-signature`]: signature,
+  });
+  const [headers, valid] = [headersOf("webhook"), rules("standard", ["whsec_b3RoZXI=", secret])];
+  assert.equal(signatureError(headers, body, valid), undefined);
+  assert.equal(signatureError(headersOf("svix"), body, valid), undefined);
+  for (const changed of [{ "webhook-id": "msg_2" }, { "webhook-timestamp": `${seconds + 1}` }, { "webhook-signature": "" }])
+    assert.match(signatureError({ ...headers, ...changed }, body, valid) ?? "", /no valid signature/);
+  assert.match(signatureError(headers, Buffer.from("{}"), valid) ?? "", /no valid signature/);
+  assert.equal(signatureError(headers, body, rules("standard", [secret], 300_000)), undefined);
+  for (const lateMs of [300_001, -300_001])
+    assert.match(signatureError(headers, body, rules("standard", [secret], lateMs)) ?? "", /signature.tolerance.ms/);
+});
+
+test("a Stripe signature is valid with any of the secrets, and only in the scheme v1", () => {
+  const body = Buffer.from('{"id":"evt_1"}');
+  const hex = createHmac("sha256", "whsec_new").update(`${seconds}.${body}`).digest("hex");
+  const errorOf = (header: string, given = rules("stripe", ["whsec_old", "whsec_new"])) =>
+    signatureError({ "stripe-signature": header }, body, given);
+  assert.equal(errorOf(`t=${seconds},v1=00,v1=${hex},v0=00`), undefined);
+  for (const header of ["", `v1=${hex}`, `t=${seconds},v0=${hex}`, `t=${seconds + 1},v1=${hex}`])
+    assert.match(errorOf(header) ?? "", /no valid signature/);
+  assert.match(errorOf(`t=${seconds},v1=${hex}`, rules("stripe", ["whsec_old"])) ?? "", /no valid signature/);
+  assert.match(errorOf(`t=${seconds},v1=${hex}`, rules("stripe", ["whsec_new"], 400_000)) ?? "", /400 s/);
+});
+
+test("a sender without signatures may send any of the secrets", () => {
+  const results = ["a", "b", "c"].map((each) => hasSecret({ authorization: each }, rules("body", ["a", "b"])));
+  assert.deepEqual(results, [true, true, false]);
+});
+
+test("a form keeps repeated names and __proto__, and an invalid escape is an error", () => {
+  const form = parseFormBody("a=1+%2B=%C3%A4&b&c=1&&c=2&__proto__=x");
+  assert.equal(JSON.stringify(form), '{"a":"1 +=ä","b":"","c":["1","2"],"__proto__":"x"}');
+  assert.throws(() => parseFormBody("a=%E4"), URIError);
+});

@@ -1,0 +1,55 @@
+/** Documents between BSON and JSON without a server. The suite `mongodb-setups` has all types with one. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import * as driver from "mongodb";
+import { mongoUrlError } from "../connection.ts";
+import { asBsonDocument, ExtendedJsonWriter } from "./bson-to-json.ts";
+import { parseDocumentId, rowIdOf } from "./document-ids.ts";
+import { type BsonDocument, parseExtendedJson } from "./json-to-bson.ts";
+
+const jsonOf = (bytes: Uint8Array, mode: "strict" | "relaxed" = "strict"): string =>
+  new ExtendedJsonWriter(driver, mode).write(asBsonDocument(Buffer.from(bytes)));
+
+const bytesOf = (json: string): Uint8Array => driver.BSON.serialize(parseExtendedJson(driver, json) as BsonDocument);
+
+function documentWith(type: number, hex: string): Buffer {
+  const value = Buffer.from(hex, "hex");
+  return Buffer.from([value.length + 8, 0, 0, 0, type, 0x61, 0, ...value, 0]);
+}
+
+test("a document keeps its types, the order of its fields, and names that look like types", () => {
+  const json =
+    '{"b": 1,"7": 1.0,"__proto__": {"$numberLong": "1"},"c": [-0.0,{"$date": -1}],"d": {"\\u0024date": 5},"e": {"$binary": "AP8=","$type": "02"}}';
+  assert.equal(jsonOf(bytesOf(json)), json);
+  assert.deepEqual(driver.BSON.deserialize(bytesOf(json)).d, { $date: 5 });
+});
+
+test("keys have Debezium's relaxed form", () => {
+  const json = '{"a": [{"$date": 1120},{"$date": 10000},{"$numberLong": "9007199254740993"}]}';
+  const dates = '{"$date": "1970-01-01T00:00:01.12Z"},{"$date": "1970-01-01T00:00:10Z"}';
+  assert.equal(jsonOf(bytesOf(json), "relaxed"), `{"a": [${dates},9007199254740993]}`);
+});
+
+test("values that the driver cannot write are read, and refused by name in the sink", () => {
+  const pointer = jsonOf(documentWith(12, `020000006300${"ab".repeat(12)}`));
+  assert.equal(pointer, `{"a": {"$dbPointer": {"$ref": "c","$id": {"$oid": "${"ab".repeat(12)}"}}}}`);
+  assert.throws(() => bytesOf(pointer), /deprecated type \$dbPointer/);
+  assert.throws(() => bytesOf(jsonOf(documentWith(6, ""))), /deprecated type \$undefined/);
+  assert.throws(() => bytesOf(jsonOf(documentWith(9, "ffffffffffffff7f"))), /beyond the year/);
+  assert.throws(() => bytesOf('{"a": 1,"a": 2}'), /field a twice/);
+  assert.throws(() => jsonOf(documentWith(2, "02000000ff00")), /not valid UTF-8/);
+});
+
+test("the id of a row is short, and differs for values of different types", () => {
+  const hex = "65ab00000000000000000001";
+  const ids = [`{"$oid": "${hex}"}`, `"${hex}"`, "1", '"1"', '"ada"', '""', "null", '"null"'];
+  assert.deepEqual(ids.map(rowIdOf), [hex, `"${hex}"`, "1", '"1"', "ada", '""', "null", '"null"']);
+  for (const id of ids) assert.deepEqual(parseDocumentId(driver, rowIdOf(id)), parseExtendedJson(driver, id));
+});
+
+test("a URL cannot use the worker's files or its cloud credentials", () => {
+  assert.equal(mongoUrlError("mongodb+srv://app:p@a,b/shop?tls=true&authMechanism=SCRAM-SHA-256"), undefined);
+  assert.match(mongoUrlError("mongodb://a/?tlsCAFil%65=ca.pem") ?? "", /cannot name files/);
+  assert.match(mongoUrlError("mongodb://a?AUTHMECHANISM=MONGODB-AWS") ?? "", /with a password/);
+  assert.match(mongoUrlError("postgres://a") ?? "", /must have the form/);
+});

@@ -1,0 +1,94 @@
+/** Checks that a sink's target gets each record. */
+import type { OpenSink, SettingDefinitions, SinkConnector, SinkRecord } from "../connector/index.ts";
+import { CheckedConnector, CheckTexts, type ConnectorCheckOptions, recordsAre } from "./checked-connector.ts";
+
+export interface SinkCheckOptions extends ConnectorCheckOptions {
+  /**
+   * Returns everything that the target has stored, a text in any format for each item. The records have the key
+   * `{"id":1}` and the value `{"id":1,"text":"…"}`.
+   */
+  read(): readonly string[] | Promise<readonly string[]>;
+  /** The target has each record once, even if it is written again after a failure. */
+  readonly isExactlyOnce?: boolean;
+}
+
+interface WriteState {
+  /** The next write fails after the sink has stored it, as if the worker had crashed before the commit. */
+  failsNext: boolean;
+  /** The records of writes that have resolved. */
+  written: number;
+}
+
+/**
+ * Runs the sink in a worker through restarts, a repeated write, a large record and a recreated topic. Rejects with the
+ * first rule that it breaks.
+ */
+export async function checkSink<Definitions extends SettingDefinitions>(
+  connector: SinkConnector<Definitions>,
+  options: SinkCheckOptions,
+): Promise<void> {
+  const state: WriteState = { failsNext: false, written: 0 };
+  await using checked = await CheckedConnector.open(observed(connector as SinkConnector, state), options);
+  const texts = new CheckTexts();
+  const produce = async (added: readonly string[]): Promise<void> => {
+    await using producer = checked.kafka.producer({ requestBytesMax: 2 ** 30 });
+    for (const [at, text] of added.entries()) {
+      const id = texts.count - added.length + at;
+      await producer.send(options.topic, { key: JSON.stringify({ id }), value: JSON.stringify({ id, text }) });
+    }
+  };
+  const missing = async () => recordsAre(texts.compare(await options.read()).missing, "missing or changed");
+  const verify = async (): Promise<void> => {
+    await checked.eventually(() => (state.written < texts.count ? "It does not write all records." : undefined));
+    // The worker commits the offsets when `write` has resolved.
+    if (connector.commitsOffsets === true) await checked.eventually(missing);
+    else checked.fail(await missing());
+    if (options.isExactlyOnce) checked.fail(recordsAre(texts.compare(await options.read()).doubled, "written twice"));
+  };
+  await checked.create({ topics: options.topic });
+  await produce(texts.create(5));
+  await verify();
+
+  checked.rule = "restarts";
+  await checked.stop();
+  await produce(texts.create(5));
+  state.failsNext = true;
+  await checked.resume().catch(() => {});
+  await checked.eventually(() => (state.failsNext ? "It writes nothing after a restart." : undefined));
+  await produce(texts.create(1));
+  await verify();
+
+  checked.rule = "large records";
+  await produce([...texts.create(1, options.largeRecordBytes ?? 500_000), ...texts.create(1)]);
+  await verify();
+
+  checked.rule = "recreated topics";
+  await checked.recreateTopic();
+  await produce(texts.create(5));
+  await verify();
+}
+
+function observed(connector: SinkConnector, state: WriteState): SinkConnector {
+  const { write, open, ...described } = connector;
+  return {
+    ...described,
+    async open(context) {
+      const opened: OpenSink = (await connector.open?.(context)) ?? { write: (all) => connector.write?.(all, context) };
+      const observedWrite = async (records: readonly SinkRecord[]): Promise<void> => {
+        await opened.write(records);
+        if (state.failsNext) {
+          state.failsNext = false;
+          throw new Error("The check interrupts the task before its commit.");
+        }
+        const id = (records.at(-1)?.key.value as { readonly id?: number } | undefined)?.id ?? -1;
+        state.written = Math.max(state.written, id + 1);
+      };
+      return {
+        write: observedWrite,
+        offsets: async (partitions) => (await opened.offsets?.(partitions)) ?? [],
+        onRevoked: (partitions) => (opened.onRevoked ?? opened.left)?.call(opened, partitions),
+        close: () => opened.close?.(),
+      };
+    },
+  };
+}

@@ -1,0 +1,77 @@
+/** Transforms of the user: one function from a record to a record. */
+import { isDeepStrictEqual } from "node:util";
+import { isPlainObject } from "@samsa/values";
+import type { Data, Schema, SettingDefinitions, Settings } from "../connector/index.ts";
+import type { ConnectRecord, TransformPlugin } from "./transform.ts";
+
+export interface CustomTransform<Definitions extends SettingDefinitions = SettingDefinitions> {
+  readonly type: "transform";
+  readonly config: Definitions;
+  apply(record: ConnectRecord, config: Settings<Definitions>): ConnectRecord | null;
+}
+
+/**
+ * Declares a transform. `apply` returns the changed record, or null to drop it; an error makes it a bad record. It can be
+ * called twice for a record, so it must have no side effects.
+ */
+export function transform<const Definitions extends SettingDefinitions = Record<never, never>>(
+  apply: (record: ConnectRecord, config: Settings<Definitions>) => ConnectRecord | null,
+  config?: Definitions,
+): CustomTransform<Definitions> {
+  return { type: "transform", config: config ?? ({} as Definitions), apply };
+}
+
+export function customTransformPlugin(name: string, custom: CustomTransform): TransformPlugin {
+  return {
+    names: [name],
+    doc: "A custom transform.",
+    config: custom.config,
+    create: (config) => (record) => {
+      const own = { ...record, key: copyOf(record.key), value: copyOf(record.value), headers: record.headers.map(copyOf) };
+      const result = custom.apply(own, config);
+      if (result === null) return undefined;
+      const error = resultError(result);
+      if (error !== undefined) throw new Error(`The transform ${name} ${error}`);
+      // The worker notices changed keys by their identity.
+      return isDeepStrictEqual(result.key, record.key) ? { ...result, key: record.key } : result;
+    },
+  };
+}
+
+/** The function may change its argument, but dead letters and the comparison of keys need the original. */
+function copyOf<Copied extends Data>(data: Copied): Copied {
+  const copy = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(copy);
+    if (Buffer.isBuffer(value)) return Buffer.from(value);
+    if (!isPlainObject(value)) return value;
+    return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
+  };
+  return { ...data, value: copy(data.value) };
+}
+
+function resultError(result: Partial<ConnectRecord> | undefined): string | undefined {
+  if (typeof result?.topic !== "string" || !Array.isArray(result.headers))
+    return "must return a record such as { ...record, topic }, or null to drop it. It cannot be async.";
+  for (const side of ["key", "value"] as const) {
+    const data = result[side];
+    if (!isPlainObject(data) || !("value" in data) || Object.keys(data).some((name) => !dataFields.includes(name)))
+      return `has returned a ${side} that is not wrapped. Write { ...record, ${side}: { value: … } }.`;
+    const unknown = fieldOutside(data.schema as Schema | undefined, data.value);
+    if (unknown !== undefined)
+      return `has added the field ${unknown}, which the schema of the ${side} lacks. Add it there, or omit the schema.`;
+  }
+  return undefined;
+}
+
+const dataFields: readonly string[] = ["value", "schema", "logical", "columns", "loss"];
+
+/** Converters would omit such a field. */
+function fieldOutside(schema: Schema | undefined, value: unknown): string | undefined {
+  if (schema === undefined || !(Array.isArray(value) || isPlainObject(value))) return undefined;
+  for (const [name, member] of Object.entries(value)) {
+    const own = schema.fields?.find(({ field }) => field === name) ?? schema.items ?? schema.values;
+    const found = own === undefined && schema.type === "struct" ? name : fieldOutside(own, member);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

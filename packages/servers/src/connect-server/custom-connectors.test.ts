@@ -1,0 +1,64 @@
+/** Connectors and transforms from folders and npm packages. */
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { after, test } from "node:test";
+import { loadCustomPlugins } from "./custom-connectors.ts";
+
+const project = mkdtempSync(join(tmpdir(), "samsa-custom-"));
+after(() => rmSync(project, { recursive: true }));
+
+const sink = '{ type: "sink", config: {}, write() {} }';
+for (const [path, content] of Object.entries({
+  "node_modules/@shop/samsa-connector-bills/package.json": '{"version":"2.1.0","exports":{"import":"./main.mjs"}}',
+  "node_modules/@shop/samsa-connector-bills/main.mjs": `export default ${sink}; export const helper = 1;
+    export const run = { type: "transform", config: {}, apply: (record) => record.headers[0].value(record) };`,
+  "node_modules/common/package.json": "{}",
+  "node_modules/common/index.js": `module.exports = { default: ${sink}, archive: ${sink} };`,
+  "node_modules/empty/package.json": "{}",
+  "node_modules/empty/index.js": "",
+  "own/bills.mjs": `export default ${sink};`,
+})) {
+  mkdirSync(dirname(join(project, path)), { recursive: true });
+  writeFileSync(join(project, path), content);
+}
+
+const bills = "@shop/samsa-connector-bills";
+const load = (names: readonly string[], files: readonly string[] = []) =>
+  loadCustomPlugins(
+    names.map((name) => join(project, name)),
+    files,
+  );
+
+test("the exports of ES and CommonJS packages become connectors and transforms", async () => {
+  const { connectors, transforms } = await load([bills, "common"]);
+  assert.deepEqual(
+    connectors.map(({ name, version }) => `${name} ${version}`),
+    ["bills 2.1.0", "common 1", "archive 1"],
+  );
+  assert.deepEqual(transforms[0]?.names, ["run"]);
+});
+
+test("a package is refused if it is missing, empty, writable for connectors, or has a taken name", async () => {
+  await assert.rejects(load(["missing"]), /neither a folder nor an installed package.*npm install missing$/);
+  await assert.rejects(load(["empty"]), /The package empty does not export source/);
+  await assert.rejects(load([bills], [project]), /where every connector can write/);
+  await assert.rejects(load(["own", bills]), /Two connectors are called bills/);
+});
+
+test("a custom transform gets a copy, drops only with null, and cannot lose a field to the schema", async () => {
+  const apply = (await load([bills])).transforms[0]?.create({}, "value", () => 0);
+  const schema = { type: "struct", fields: [{ field: "price", type: "int32" }] } as const;
+  const value = { schema, value: { price: 1 } };
+  const record = { topic: "t", partition: 0, offset: 0, timestampMs: 0, key: { value: "k" }, value };
+  const run = (change: (given: typeof record) => unknown) => apply?.({ ...record, headers: [{ key: "", value: change }] });
+  const changed = run((given) => Object.assign(given.value.value, { price: 2 }) && given);
+  assert.deepEqual([changed?.value.value, value.value], [{ price: 2 }, { price: 1 }]);
+  assert.equal(changed?.key, record.key);
+  assert.equal(run(() => null), undefined);
+  assert.throws(() => run(() => {}), /The transform run must return a record/);
+  assert.throws(() => run(async (given) => given), /cannot be async/);
+  assert.throws(() => run((given) => ({ ...given, value: { value: 1, unit: "kg" } })), /not wrapped/);
+  assert.throws(() => run((given) => ({ ...given, value: { schema, value: { tax: 1 } } })), /added the field tax/);
+});

@@ -1,0 +1,285 @@
+/** MongoDB as a source and a sink: all types, the events of collections, other sinks, and what is refused. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { Redis } from "ioredis";
+import { Decimal128, type Document, Long, ObjectId, Timestamp, UUID } from "mongodb";
+import { type Daemon, startDaemon } from "../../processes.ts";
+import { TableFixture } from "../../tables/table-fixture.ts";
+import { freePorts } from "../../targets.ts";
+import { eventuallyEquals, statusMatches, statusOf } from "../conditions.ts";
+import { PostgresServer } from "../postgres-server.ts";
+import { type ConnectWorker, startSamsaWorker } from "../workers.ts";
+import { extremeDocuments } from "./extreme-documents.ts";
+import { MongodbServer } from "./mongodb-server.ts";
+
+type Config = Readonly<Record<string, string>>;
+
+const debezium = "io.debezium.connector.mongodb.MongoDbConnector";
+let mongo: MongodbServer;
+let postgres: PostgresServer;
+let node: TableFixture;
+let worker: ConnectWorker;
+let kafka: Kafka;
+let sqlUrl: string;
+
+before(async () => {
+  const [port = 0] = await freePorts(1);
+  sqlUrl = `http://127.0.0.1:${port}`;
+  [mongo, postgres] = await Promise.all([MongodbServer.start(), PostgresServer.start()]);
+  node = await TableFixture.open({ "samsa.sql.port": String(port) });
+  worker = await startSamsaWorker(node.setup);
+  kafka = new Kafka({ brokers: node.setup.bootstrap });
+});
+
+after(async () => {
+  await worker?.daemon.end("SIGKILL");
+  await Promise.all([kafka?.close(), mongo?.close(), postgres?.close(), node?.[Symbol.asyncDispose]()]);
+});
+
+const add = (name: string, type: string, config: Config): Promise<unknown> =>
+  worker.ask("PUT", `/connectors/${name}/config`, { "connector.class": type, ...config });
+
+const collection = (database: string, name: string) =>
+  mongo.client.db(database).collection<{ _id?: string | number | ObjectId; [field: string]: unknown }>(name);
+
+const remove = (...names: string[]) => Promise.all(names.map((name) => worker.ask("DELETE", `/connectors/${name}`)));
+
+async function stop(name: string): Promise<void> {
+  await worker.ask("PUT", `/connectors/${name}/stop`);
+  await statusMatches(worker, name, /^STOPPED/);
+}
+
+const resume = (name: string) => worker.ask("PUT", `/connectors/${name}/resume`);
+
+async function copyEquals(from: string, to: string, name: string): Promise<void> {
+  const expected = await mongo.bytesOf(from, name);
+  await eventuallyEquals(async () => {
+    const status = await statusOf(worker, to);
+    assert.doesNotMatch(status + (await statusOf(worker, from)), /FAILED/);
+    return mongo.bytesOf(to, name);
+  }, expected);
+}
+
+/** Copies the database `name` to `NAME-copy`, with connectors of these names. */
+async function copy(name: string, collections: readonly string[], config: Config = {}): Promise<void> {
+  const topics = collections.map((each) => `${name}.${name}.${each}`);
+  for (const topic of topics)
+    await kafka.admin().topics.create([{ name: topic, partitions: 1, configs: { "max.message.bytes": "40000000" } }]);
+  await add(name, "mongodb", { url: mongo.url(name), ...config });
+  await add(`${name}-copy`, "mongodb-sink", { url: mongo.url(`${name}-copy`), topics: topics.join() });
+}
+
+async function eventsOf(topic: string, count: number): Promise<(Document | null)[]> {
+  const events: (Document | null)[] = [];
+  await using consumer = kafka.consumer({ topics: topic, from: "earliest" });
+  for await (const { key, value } of consumer)
+    if (events.push(value && { key: String(key), ...JSON.parse(String(value)) }) === count) break;
+  return events;
+}
+
+for (const [name, config] of Object.entries<Config>({ rows: {}, strings: { "connector.class": debezium } })) {
+  test(`the copy has the bytes of all BSON types, with documents as ${name}`, async () => {
+    const all = collection(name, "all");
+    await all.insertMany(extremeDocuments, { forceServerObjectId: true });
+    const documents = [{ _id: "empty", time: new Timestamp({ t: 0, i: 0 }) }];
+    await mongo.client.db(name).command({ insert: "all", documents, bypassEmptyTsReplacement: true });
+    await copy(name, ["all", "later"], config);
+    await copyEquals(name, `${name}-copy`, "all");
+    await collection(name, "later").insertMany(extremeDocuments, { forceServerObjectId: true });
+    await all.updateMany({ isId: true }, { $set: { changed: Long.ONE } });
+    await all.updateMany({ list: { $exists: true } }, { $unset: { list: 1 } });
+    // The string "1" must survive the tombstone of the number 1.
+    await all.deleteMany({ isId: true, _id: { $not: { $type: "string" } } });
+    await copyEquals(name, `${name}-copy`, "later");
+    await collection(name, "later").deleteMany({ isId: true, _id: { $type: "string" } });
+    await copyEquals(name, `${name}-copy`, "all");
+    await copyEquals(name, `${name}-copy`, "later");
+    assert.deepEqual([await statusOf(worker, name), await statusOf(worker, `${name}-copy`)], ["RUNNING", "RUNNING"]);
+    await remove(name, `${name}-copy`);
+  });
+}
+
+test("Debezium's class writes its keys and its envelope, with stored images", async () => {
+  const users = collection("app", "users");
+  await users.insertOne({ _id: new ObjectId("65ab00000000000000000001"), visits: Long.ONE, old: 1.5 });
+  const config = {
+    ...{ "mongodb.connection.string": mongo.url(""), "topic.prefix": "dbz", "collection.include.list": "app[.]users" },
+    ...{ "capture.mode": "change_streams_update_full_with_pre_image", "capture.mode.full.update.type": "post_image" },
+  };
+  await assert.rejects(add("dbz", debezium, config), /app.users does not store .* collMod/);
+  await mongo.client.db("app").command({ collMod: "users", changeStreamPreAndPostImages: { enabled: true } });
+  await add("dbz", debezium, config);
+  await eventsOf("dbz.app.users", 1);
+  await users.updateOne({}, { $set: { name: "Ada" }, $unset: { old: 1 } });
+  await users.deleteOne({});
+  const [read, update, deletion, tombstone] = await eventsOf("dbz.app.users", 4);
+  const start = '{"_id": {"$oid": "65ab00000000000000000001"},"visits": {"$numberLong": "1"}';
+  assert.equal(read?.key, JSON.stringify({ id: '{"$oid": "65ab00000000000000000001"}' }));
+  assert.deepEqual([read?.op, read?.after, read?.source.collection], ["r", `${start},"old": 1.5}`, "users"]);
+  assert.deepEqual([update?.op, update?.before, update?.after], ["u", read?.after, `${start},"name": "Ada"}`]);
+  const description = { removedFields: ["old"], updatedFields: '{"name": "Ada"}', truncatedArrays: null };
+  assert.deepEqual(update?.updateDescription, description);
+  assert.deepEqual([deletion?.op, deletion?.before, tombstone], ["d", update?.after, null]);
+  await remove("dbz");
+});
+
+test("an event above 16 MiB arrives whole, and a record above its topic's limit is FAILED", async () => {
+  await mongo.client.db("large").createCollection("files", { changeStreamPreAndPostImages: { enabled: true } });
+  await collection("large", "files").insertOne({ _id: 1, text: "a".repeat(9_000_000) });
+  await copy("large", ["files"], { "capture.mode": "change_streams_update_full_with_pre_image" });
+  await copyEquals("large", "large-copy", "files");
+  await collection("large", "files").updateOne({ _id: 1 }, { $set: { text: "b".repeat(9_000_000) } });
+  await copyEquals("large", "large-copy", "files");
+  await collection("large", "other").insertOne({ text: "a".repeat(2_000_000) });
+  await statusMatches(worker, "large", /^FAILED .*large.large.other max.message.bytes=/s);
+  await remove("large", "large-copy");
+});
+
+test("with truncate records, the copy follows drops and renames, also while the connector is stopped", async () => {
+  const database = mongo.client.db("ddl");
+  const allEqual = async () => {
+    for (const name of ["a", "b", "c"]) await copyEquals("ddl", "ddl-copy", name);
+  };
+  await collection("ddl", "a").insertMany([{ _id: 1 }, { _id: 2 }]);
+  await collection("ddl", "b").insertOne({ _id: 3 });
+  await copy("ddl", ["a", "b", "c"], { "skipped.operations": "none" });
+  await allEqual();
+  await database.renameCollection("a", "b", { dropTarget: true });
+  await allEqual();
+  await stop("ddl");
+  await database.collection("b").aggregate([{ $out: "c" }]).toArray();
+  await database.dropCollection("b");
+  await collection("ddl", "b").insertOne({ _id: 4 });
+  await resume("ddl");
+  await allEqual();
+  await database.dropDatabase();
+  await collection("ddl", "a").insertOne({ _id: 5 });
+  await allEqual();
+  assert.equal(await statusOf(worker, "ddl"), "RUNNING");
+  await remove("ddl", "ddl-copy");
+});
+
+test("the status names a dropped collection and a view, and a newly listed collection gets a snapshot", async () => {
+  for (const name of ["a", "b"]) await collection("lists", name).insertOne({ _id: 1 });
+  await mongo.client.db("lists").createCollection("view", { viewOn: "a", pipeline: [] });
+  await copy("lists", ["a", "b"], { "collection.include.list": "lists.a,lists.view" });
+  await copyEquals("lists", "lists-copy", "a");
+  await statusMatches(worker, "lists", /^RUNNING lists.view is not read/);
+  await collection("lists", "a").drop();
+  await statusMatches(worker, "lists", /^RUNNING .*lists.a was dropped, so copies/s);
+  await add("lists", "mongodb", { url: mongo.url("lists"), "collection.include.list": "lists.b" });
+  await copyEquals("lists", "lists-copy", "b");
+  await statusMatches(worker, "lists", /^RUNNING The collection lists.a was dropped/);
+  await remove("lists", "lists-copy");
+});
+
+test("documents arrive in PostgreSQL, Redis, SQL and a table", async (context) => {
+  const [port = 0] = await freePorts(1);
+  const server: Daemon = startDaemon("redis-server", ["--port", String(port), "--save", "", "--bind", "127.0.0.1"]);
+  await server.said(/Ready to accept connections/);
+  const [redis, sql] = [new Redis(port, "127.0.0.1"), postgres.connect("postgres")];
+  context.after(async () => {
+    redis.disconnect();
+    await Promise.all([server.end("SIGKILL"), sql.end()]);
+  });
+  const [users, topics] = [collection("crm", "users"), "crm.crm.users"];
+  await users.insertMany([{ _id: "ada", city: "Oslo", old: 1 }, { _id: "bob" }]);
+  await add("crm", "mongodb", { url: mongo.url("crm") });
+  await add("text", debezium, { url: mongo.url("crm"), "topic.prefix": "text" });
+  await Promise.all([eventsOf(topics, 2), eventsOf("text.crm.users", 2)]);
+  await users.updateOne({ _id: "ada" }, { $unset: { old: 1 } });
+  await users.deleteOne({ _id: "bob" });
+  await eventsOf(topics, 5);
+  const document = { _id: "ada", city: "Oslo" };
+  await add("pg", "postgresql-sink", { url: postgres.url("postgres"), topics, "table.name.format": "users" });
+  await add("pg2", "postgresql-sink", { url: postgres.url("postgres"), topics: "text.crm.users" });
+  await add("cache", "redis", { url: `redis://127.0.0.1:${port}`, topics });
+  const rowsOf = async (table: string) => [...(await sql.unsafe(`TABLE ${table}`).catch(() => []))];
+  await eventuallyEquals(() => rowsOf("users"), [{ id: "ada", document }]);
+  await eventuallyEquals(() => rowsOf("crm.users"), [{ id: '"ada"', document }]);
+  const cached = [JSON.stringify({ id: "ada", document }), null];
+  await eventuallyEquals(() => redis.mget("users:ada", "users:bob"), cached);
+  const statements = `CREATE TABLE users WITH (KAFKA_TOPIC = '${topics}');
+    CREATE TABLE cities AS SELECT id, EXTRACTJSONFIELD(document, '$.city') AS city FROM users;`;
+  const headers = { "content-type": "application/json" };
+  const response = await fetch(`${sqlUrl}/ksql`, { method: "POST", headers, body: JSON.stringify({ ksql: statements }) });
+  assert.ok(response.ok, await response.text());
+  await using cities = kafka.consumer({ topics: "CITIES", from: "earliest" });
+  for await (const { key, value } of cities) if (String(key) === "ada" && String(value) === '{"CITY":"Oslo"}') break;
+  await node.topics("alter", topics, "--table", "--latest");
+  await eventuallyEquals(async () => {
+    await node.commit(topics).catch(() => {});
+    const { rows, unfitRows, columns } = await node.shown(topics);
+    return [rows, unfitRows, columns.map(({ name }) => name).filter((name) => !name.startsWith("kafka_"))];
+  }, [1, 0, ["id", "document"]]);
+  await remove("crm", "text", "pg", "pg2", "cache");
+});
+
+test("rows of PostgreSQL become documents with BSON's types, and keep unchanged large values", async () => {
+  const sql = postgres.connect("postgres");
+  const uuid = "123e4567-e89b-42d3-a456-426614174000";
+  await sql.unsafe(`CREATE TABLE orders (id bigint PRIMARY KEY, price numeric(10,2), huge numeric, placed timestamptz,
+      day date, code uuid, data bytea, tags int[], extra jsonb, note text);
+    ALTER TABLE orders ALTER note SET STORAGE EXTERNAL;
+    INSERT INTO orders VALUES (9007199254740993, 12.30, repeat('7', 40)::numeric, '2024-01-02 03:04:05.678901Z', 'infinity',
+      '${uuid}', '\\x00ff', '{1,NULL}', '{"$oid": 9007199254740993}', repeat('n', 9000));
+    INSERT INTO orders (id) VALUES (2)`);
+  await add("shop", "postgresql", { url: postgres.url("postgres"), "table.include.list": "public.orders" });
+  await eventsOf("shop.public.orders", 2);
+  await add("orders", "mongodb-sink", { url: mongo.url("shop"), topics: "shop.public.orders" });
+  await sql.unsafe("UPDATE orders SET price = 1.10; DELETE FROM orders WHERE id = 2");
+  await sql.end();
+  const id = Long.fromString("9007199254740993");
+  const expected = {
+    ...{ _id: id, id, price: Decimal128.fromString("1.10"), huge: "7".repeat(40) },
+    ...{ placed: new Date("2024-01-02T03:04:05.678Z"), day: "infinity", code: new UUID(uuid), data: Buffer.of(0, 255) },
+    ...{ tags: [1, null], extra: { $oid: id }, note: "n".repeat(9000) },
+  };
+  await collection("shop", "expected").insertOne(expected as Document);
+  await eventuallyEquals(() => mongo.bytesOf("shop", "orders"), await mongo.bytesOf("shop", "expected"));
+  await statusMatches(worker, "orders", /^RUNNING Times in placed .* are cut to milliseconds/);
+  await remove("shop", "orders");
+});
+
+test("missing privileges are refused with the statement that grants them", async () => {
+  const admin = mongo.client.db("admin");
+  await admin.command({ createUser: "app", pwd: "pw-of-users", roles: [] });
+  const url = mongo.url("own", "app");
+  await assert.rejects(add("own", "mongodb", { url }), /grantRolesToUser\(\\"app\\", \[\{\\"role\\":\\"read\\",/);
+  await admin.command({ grantRolesToUser: "app", roles: [{ role: "read", db: "own" }] });
+  await assert.rejects(add("own", "mongodb", { url: mongo.url("", "app") }), /readAnyDatabase/);
+  await assert.rejects(add("own", "mongodb-sink", { url, topics: "own" }), /may not write to own.*readWrite/);
+  await add("own", "mongodb", { url });
+  await collection("own", "notes").insertOne({ _id: 1 });
+  await eventsOf("own.own.notes", 1);
+  await remove("own");
+});
+
+test("a lost resume token and a recreated server are FAILED, and a standalone server is refused", async (context) => {
+  await collection("lost", "notes").insertOne({ _id: 1 });
+  await copy("lost", ["notes"]);
+  await copyEquals("lost", "lost-copy", "notes");
+  await collection("lost", "notes").insertOne({ _id: 2 });
+  await copyEquals("lost", "lost-copy", "notes");
+  const other = await MongodbServer.start();
+  context.after(() => other.close());
+  await other.client.db("lost").collection("notes").insertOne({});
+  await add("lost", "mongodb", { url: other.url("lost") });
+  await statusMatches(worker, "lost", /^FAILED The oplog no longer has .* samsa connect offsets lost --reset/s);
+  // A position without an event is valid on a new server.
+  await stop("lost");
+  const offsets = [{ partition: { server_id: "lost" }, offset: { sec: 1, ord: 1 } }];
+  await worker.ask("PATCH", "/connectors/lost/offsets", { offsets });
+  await resume("lost");
+  await statusMatches(worker, "lost", /^FAILED lost.notes was removed or replaced without a change event/);
+  await stop("lost");
+  await worker.ask("DELETE", "/connectors/lost/offsets");
+  await resume("lost");
+  await statusMatches(worker, "lost", /^RUNNING The collection lost.notes is read again/);
+  await remove("lost", "lost-copy");
+  await other.kill();
+  await other.start({ isStandalone: true });
+  const url = other.url("lost").replace(/root:.*@/, "").replace(/\?.*/, "");
+  await assert.rejects(add("lost", "mongodb", { url }), /not a replica set.*rs.initiate/);
+});
