@@ -44,7 +44,11 @@ export class Plugins {
   readonly transforms: readonly TransformPlugin[];
   readonly #version: string;
 
-  constructor(connectors: readonly ConnectorPlugin[], version: string, customTransforms: readonly TransformPlugin[] = []) {
+  constructor(
+    connectors: readonly ConnectorPlugin[],
+    version: string,
+    customTransforms: readonly TransformPlugin[] = [],
+  ) {
     this.transforms = [...customTransforms, ...transforms];
     this.connectors = connectors;
     this.#version = version;

@@ -12,7 +12,8 @@ export interface SourceTable {
 export function sourceTableOf(source: unknown): SourceTable | undefined {
   const fields = isPlainObject(source) ? source : {};
   const isCollection = fields.connector === "mongodb";
-  const { schema = isCollection ? fields.db : undefined, table = isCollection ? fields.collection : undefined } = fields;
+  const { schema = isCollection ? fields.db : undefined, table = isCollection ? fields.collection : undefined } =
+    fields;
   if (typeof schema !== "string" || typeof table !== "string") return undefined;
   return isCollection ? { schema, table, connector: "mongodb" } : { schema, table };
 }

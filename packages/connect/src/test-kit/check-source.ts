@@ -60,7 +60,10 @@ export async function checkSource<Definitions extends SettingDefinitions>(
 }
 
 /** On request the source is not read beyond its next batch, so it must continue at exactly that batch's offset. */
-function interruptible(connector: SourceConnector, state: { isRequested: boolean; isCommitted: boolean }): SourceConnector {
+function interruptible(
+  connector: SourceConnector,
+  state: { isRequested: boolean; isCommitted: boolean },
+): SourceConnector {
   return {
     ...connector,
     async *read(context) {

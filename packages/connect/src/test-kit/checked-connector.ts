@@ -65,7 +65,10 @@ export class CheckedConnector implements AsyncDisposable {
   }
 
   /** The worker is loaded only here, because every custom connector imports this module. */
-  static async open(connector: SourceConnector | SinkConnector, options: ConnectorCheckOptions): Promise<CheckedConnector> {
+  static async open(
+    connector: SourceConnector | SinkConnector,
+    options: ConnectorCheckOptions,
+  ): Promise<CheckedConnector> {
     const { createCheckWorker } = await import("./check-worker.ts");
     const { kafka, worker, name } = createCheckWorker(connector, options);
     return new CheckedConnector(kafka, worker, name, options);
@@ -82,7 +85,9 @@ export class CheckedConnector implements AsyncDisposable {
 
   async stop(): Promise<void> {
     await this.#worker.setTarget(this.#name, "STOPPED");
-    await this.eventually(() => (this.#worker.storage.statuses.tasks(this.#name).size > 0 ? "It does not stop." : undefined));
+    await this.eventually(() =>
+      this.#worker.storage.statuses.tasks(this.#name).size > 0 ? "It does not stop." : undefined,
+    );
   }
 
   async resume(): Promise<void> {
@@ -132,8 +137,8 @@ export class CheckedConnector implements AsyncDisposable {
   async #createTopic(): Promise<void> {
     const { topic: name, largeRecordBytes = 0 } = this.#options;
     const configs = { "max.message.bytes": String(2 ** 20 + 3 * largeRecordBytes) };
+    // The connector's client may have created it since the deletion.
     for (const { error } of await this.kafka.admin().topics.create([{ name, partitions: 1, configs }]))
-      // The connector's client may have created it since the deletion.
       if (error && (this.#statuses.length === 0 || error.code !== "TOPIC_ALREADY_EXISTS")) throw error;
   }
 }

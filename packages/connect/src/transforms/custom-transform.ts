@@ -27,7 +27,12 @@ export function customTransformPlugin(name: string, custom: CustomTransform): Tr
     doc: "A custom transform.",
     config: custom.config,
     create: (config) => (record) => {
-      const own = { ...record, key: copyOf(record.key), value: copyOf(record.value), headers: record.headers.map(copyOf) };
+      const own = {
+        ...record,
+        key: copyOf(record.key),
+        value: copyOf(record.value),
+        headers: record.headers.map(copyOf),
+      };
       const result = custom.apply(own, config);
       if (result === null) return undefined;
       const error = resultError(result);

@@ -52,11 +52,15 @@ test("a custom transform gets a copy, drops only with null, and cannot lose a fi
   const schema = { type: "struct", fields: [{ field: "price", type: "int32" }] } as const;
   const value = { schema, value: { price: 1 } };
   const record = { topic: "t", partition: 0, offset: 0, timestampMs: 0, key: { value: "k" }, value };
-  const run = (change: (given: typeof record) => unknown) => apply?.({ ...record, headers: [{ key: "", value: change }] });
+  const run = (change: (given: typeof record) => unknown) =>
+    apply?.({ ...record, headers: [{ key: "", value: change }] });
   const changed = run((given) => Object.assign(given.value.value, { price: 2 }) && given);
   assert.deepEqual([changed?.value.value, value.value], [{ price: 2 }, { price: 1 }]);
   assert.equal(changed?.key, record.key);
-  assert.equal(run(() => null), undefined);
+  assert.equal(
+    run(() => null),
+    undefined,
+  );
   assert.throws(() => run(() => {}), /The transform run must return a record/);
   assert.throws(() => run(async (given) => given), /cannot be async/);
   assert.throws(() => run((given) => ({ ...given, value: { value: 1, unit: "kg" } })), /not wrapped/);

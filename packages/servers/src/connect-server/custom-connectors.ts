@@ -61,7 +61,13 @@ export async function loadCustomPlugins(sources: readonly string[], files: reado
     if (definition.type === "transform") transforms.push(customTransformPlugin(name, definition));
     else {
       const { type } = definition;
-      connectors.push({ name, type, version: definition.version ?? version, replaces: [], load: async () => definition });
+      connectors.push({
+        name,
+        type,
+        version: definition.version ?? version,
+        replaces: [],
+        load: async () => definition,
+      });
     }
   }
   return { connectors, transforms };

@@ -24,7 +24,11 @@ test("a Standard Webhooks signature covers id, timestamp and body, and expires",
   const [headers, valid] = [headersOf("webhook"), rules("standard", ["whsec_b3RoZXI=", secret])];
   assert.equal(signatureError(headers, body, valid), undefined);
   assert.equal(signatureError(headersOf("svix"), body, valid), undefined);
-  for (const changed of [{ "webhook-id": "msg_2" }, { "webhook-timestamp": `${seconds + 1}` }, { "webhook-signature": "" }])
+  for (const changed of [
+    { "webhook-id": "msg_2" },
+    { "webhook-timestamp": `${seconds + 1}` },
+    { "webhook-signature": "" },
+  ])
     assert.match(signatureError({ ...headers, ...changed }, body, valid) ?? "", /no valid signature/);
   assert.match(signatureError(headers, Buffer.from("{}"), valid) ?? "", /no valid signature/);
   assert.equal(signatureError(headers, body, rules("standard", [secret], 300_000)), undefined);

@@ -31,7 +31,8 @@ export function databaseOfUrl(url: string): string | undefined {
 export function mongoUrlError(url: string): string | undefined {
   const options = partsOf(url)?.options;
   // The driver would find other options in a URL with these characters.
-  if (options === undefined || /[\s#]|\?.*\?/.test(url)) return "The value must have the form mongodb://user:password@host:port/database";
+  if (options === undefined || /[\s#]|\?.*\?/.test(url))
+    return "The value must have the form mongodb://user:password@host:port/database";
   for (const [name, value] of options) {
     if (/(?:file|path)$/i.test(name))
       return "Connectors cannot name files of the worker. Write the CA into ssl.truststore.certificates, as PEM.";

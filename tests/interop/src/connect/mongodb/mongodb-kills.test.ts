@@ -43,7 +43,9 @@ function rowOf(row: Document | null): object | null {
   return row && { id: Number(row.id), changes: JSON.parse(row.document)?.changes };
 }
 
-test(`every MongoDB change arrives once and in order despite ${kills} kills`, { timeout: 1_200_000 }, async (context) => {
+test(`every MongoDB change arrives once and in order despite ${kills} kills`, {
+  timeout: 1_200_000,
+}, async (context) => {
   const [mongo, cluster] = await Promise.all([MongodbServer.start(), RunningCluster.start({ nodes: 1 })]);
   const [port = 0] = await freePorts(1);
   const command = samsaCommand(["connect", "worker", "--bootstrap-server", cluster.bootstrap, "--port", String(port)]);
@@ -80,7 +82,8 @@ test(`every MongoDB change arrives once and in order despite ${kills} kills`, { 
   load.abort();
   await writing;
   await itemsOf(mongo.client).insertOne({ _id: lastId, changes: 1 });
-  for (const name of collections) await eventuallyEquals(() => mongo.bytesOf("copy", name), await mongo.bytesOf("shop", name));
+  for (const name of collections)
+    await eventuallyEquals(() => mongo.bytesOf("copy", name), await mongo.bytesOf("shop", name));
   const history = new ChangeHistory();
   await using consumer = kafka.consumer({ topics: topic, from: "earliest" });
   const changes = new Set<string>();

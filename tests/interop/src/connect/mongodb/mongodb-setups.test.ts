@@ -148,7 +148,10 @@ test("with truncate records, the copy follows drops and renames, also while the 
   await database.renameCollection("a", "b", { dropTarget: true });
   await allEqual();
   await stop("ddl");
-  await database.collection("b").aggregate([{ $out: "c" }]).toArray();
+  await database
+    .collection("b")
+    .aggregate([{ $out: "c" }])
+    .toArray();
   await database.dropCollection("b");
   await collection("ddl", "b").insertOne({ _id: 4 });
   await resume("ddl");
@@ -203,7 +206,11 @@ test("documents arrive in PostgreSQL, Redis, SQL and a table", async (context) =
   const statements = `CREATE TABLE users WITH (KAFKA_TOPIC = '${topics}');
     CREATE TABLE cities AS SELECT id, EXTRACTJSONFIELD(document, '$.city') AS city FROM users;`;
   const headers = { "content-type": "application/json" };
-  const response = await fetch(`${sqlUrl}/ksql`, { method: "POST", headers, body: JSON.stringify({ ksql: statements }) });
+  const response = await fetch(`${sqlUrl}/ksql`, {
+    method: "POST",
+    headers,
+    body: JSON.stringify({ ksql: statements }),
+  });
   assert.ok(response.ok, await response.text());
   await using cities = kafka.consumer({ topics: "CITIES", from: "earliest" });
   for await (const { key, value } of cities) if (String(key) === "ada" && String(value) === '{"CITY":"Oslo"}') break;
@@ -280,6 +287,9 @@ test("a lost resume token and a recreated server are FAILED, and a standalone se
   await remove("lost", "lost-copy");
   await other.kill();
   await other.start({ isStandalone: true });
-  const url = other.url("lost").replace(/root:.*@/, "").replace(/\?.*/, "");
+  const url = other
+    .url("lost")
+    .replace(/root:.*@/, "")
+    .replace(/\?.*/, "");
   await assert.rejects(add("lost", "mongodb", { url }), /not a replica set.*rs.initiate/);
 });

@@ -1,8 +1,8 @@
 /** The test kit accepts correct connectors and names the rule that a faulty one breaks. */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { type RunningNode, startNode } from "samsa";
 import { checkSink, checkSource, type SinkRecord, sink, source } from "@samsa/connect/public";
+import { type RunningNode, startNode } from "samsa";
 
 let node: RunningNode;
 before(async () => {

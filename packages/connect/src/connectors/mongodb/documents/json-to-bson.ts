@@ -78,7 +78,10 @@ function typedValue(driver: MongoDriver, marker: string, fields: BsonDocument): 
     }
     case "$regex":
     case "$regularExpression":
-      return new driver.BSONRegExp(textOf(inner("pattern") ?? value), textOf(inner("options") ?? fields.get("$options")));
+      return new driver.BSONRegExp(
+        textOf(inner("pattern") ?? value),
+        textOf(inner("options") ?? fields.get("$options")),
+      );
     case "$timestamp":
       return new driver.Timestamp({ t: Number(String(inner("t"))), i: Number(String(inner("i"))) });
     case "$code":

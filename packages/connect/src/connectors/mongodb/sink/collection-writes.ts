@@ -36,7 +36,9 @@ export async function writeDocuments(target: WriteTarget, writes: readonly Docum
   const lastDeletions = new Map<string, number>();
   for (const [at, { idText, document }] of writes.entries()) if (document === undefined) lastDeletions.set(idText, at);
   const remaining = writes.filter(({ idText }, at) => at >= (lastDeletions.get(idText) ?? 0));
-  const { deletions = [], updates = [] } = Object.groupBy(remaining, (each) => (each.document ? "updates" : "deletions"));
+  const { deletions = [], updates = [] } = Object.groupBy(remaining, (each) =>
+    each.document ? "updates" : "deletions",
+  );
   await send(target, "delete", deletions);
   return send(target, "update", updates);
 }
@@ -94,7 +96,9 @@ async function sendCommand(
   writes: readonly DocumentWrite[],
 ): Promise<DocumentWrite[]> {
   // The server would replace such a timestamp with its time. Older servers do not know the option.
-  const bypasses = writes.some(({ document }) => [...(document?.values() ?? [])].some((each) => isEmptyTimestamp(driver, each)));
+  const bypasses = writes.some(({ document }) =>
+    [...(document?.values() ?? [])].some((each) => isEmptyTimestamp(driver, each)),
+  );
   const command = { [kind]: collection, [`${kind}s`]: writes.map(statementOf) };
   const { writeErrors = [], upserted = [] } = await runWriteCommand(
     database,

@@ -60,7 +60,11 @@ export class RowDocuments {
       const { key, record } = change;
       const location = `${record.topicId || record.originalTopic}/${record.partition}/${record.offset}`;
       const idText = key === undefined ? location : printJson(Array.from(key.values(), ({ value }) => value));
-      return { change, idText, ...(change.source?.connector === "mongodb" ? this.#copied(change) : this.#ofRow(change, location)) };
+      return {
+        change,
+        idText,
+        ...(change.source?.connector === "mongodb" ? this.#copied(change) : this.#ofRow(change, location)),
+      };
     } catch (error) {
       throw new RecordRefused(change.record, messageOf(error));
     }

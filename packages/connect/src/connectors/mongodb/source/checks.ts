@@ -2,7 +2,13 @@
 import type { SettingError } from "../../../connector/index.ts";
 import { grantStatement, type MongoConnection, mongoErrorCodeOf, unauthorizedCode } from "../connection.ts";
 import { ReplicaSet } from "./replica-set.ts";
-import { type MongoSourceSettings, type Namespace, namespaceText, usesPostImages, watchedDatabase } from "./settings.ts";
+import {
+  type MongoSourceSettings,
+  type Namespace,
+  namespaceText,
+  usesPostImages,
+  watchedDatabase,
+} from "./settings.ts";
 
 const unknownStageCode = 40324;
 const unknownFieldCode = 40415;

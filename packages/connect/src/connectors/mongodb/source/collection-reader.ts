@@ -120,7 +120,8 @@ export class CollectionReader {
   async #start(): Promise<OplogTime> {
     const stored = positionOfOffset(this.#driver, this.#context.offsetOf(this.#partition));
     const { t, i } = await this.#server.lastWriteTime();
-    if (stored !== undefined && stored.time.t > t) throw this.#lost("The position is later than the server's last write.");
+    if (stored !== undefined && stored.time.t > t)
+      throw this.#lost("The position is later than the server's last write.");
     this.#position = stored ?? { time: { t, i: i + 1 }, token: undefined };
     const listed = await this.#server.collections();
     for (const each of listed) if (each.uuid !== undefined) this.#listed.set(namespaceText(each), each);
@@ -204,7 +205,8 @@ export class CollectionReader {
     } else if (type === "drop" || type === "rename") {
       const target = this.#capturedNamespace(event, "to");
       if ((namespace ?? target) !== undefined) yield* this.#flush();
-      if (namespace !== undefined) await this.#removed(namespace, time, type === "drop" ? "was dropped" : "was renamed");
+      if (namespace !== undefined)
+        await this.#removed(namespace, time, type === "drop" ? "was dropped" : "was renamed");
       if (target !== undefined) yield* this.#renamedTo(target, time, uuid);
     }
     this.#position = after;
@@ -259,7 +261,8 @@ export class CollectionReader {
     const [name, topic] = [namespaceText(namespace), this.#records.topicOf(namespace)];
     if (!this.#known.has(name) && !(await hasEarlierRows(this.#context, topic))) return;
     // A compacted topic refuses records without a key.
-    const isAllowed = !this.#skipped.has("t") && !((await hasRecords(kafka, topic)) && (await isCompacted(kafka, topic)));
+    const isAllowed =
+      !this.#skipped.has("t") && !((await hasRecords(kafka, topic)) && (await isCompacted(kafka, topic)));
     if (isAllowed) this.#pending.push(this.#records.truncate(namespace, time));
     else
       this.#status.addDifference(

@@ -34,7 +34,9 @@ export function positionOfOffset({ BSON }: MongoDriver, offset: SourceOffset | u
   try {
     // Earlier versions of Debezium stored only the data.
     if (typeof token === "string")
-      return positionOfToken(/^82[\dA-F]+$/.test(token) ? { _data: token } : BSON.deserialize(Buffer.from(token, "base64")));
+      return positionOfToken(
+        /^82[\dA-F]+$/.test(token) ? { _data: token } : BSON.deserialize(Buffer.from(token, "base64")),
+      );
   } catch (cause) {
     throw new ConfigurationRefused("The resume_token of the offset is not valid.", { cause });
   }

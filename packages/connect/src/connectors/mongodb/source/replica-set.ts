@@ -56,7 +56,8 @@ export class ReplicaSet {
   async collections(): Promise<ListedCollection[]> {
     const { client } = this.#connection;
     const only = watchedDatabase(this.#config);
-    const databases = only === undefined ? (await client.db().admin().listDatabases({ nameOnly: true })).databases : [{ name: only }];
+    const databases =
+      only === undefined ? (await client.db().admin().listDatabases({ nameOnly: true })).databases : [{ name: only }];
     const listed: ListedCollection[] = [];
     for (const db of databases.map(({ name }) => name).filter(isDatabaseCaptured(this.#config))) {
       for await (const { name, type, info, options } of client.db(db).listCollections({}, { nameOnly: false })) {
@@ -87,7 +88,9 @@ export class ReplicaSet {
     const pipeline = [{ $changeStream: stream }, ...this.#filter(), { $changeStreamSplitLargeEvent: {} }];
     const command = { aggregate: 1, pipeline, cursor: { batchSize: 0 } };
     let event = new Map<string, BsonValue>();
-    for await (const { documents, token, isFirst } of this.#cursor(database ?? "admin", command, { maxTimeMS: awaitMs })) {
+    for await (const { documents, token, isFirst } of this.#cursor(database ?? "admin", command, {
+      maxTimeMS: awaitMs,
+    })) {
       const events: ChangeEvent[] = [];
       for (const fragment of documents) {
         for (const [name, value] of bsonFields(fragment)) event.set(name, value);
@@ -114,7 +117,11 @@ export class ReplicaSet {
     database: string,
     command: Document,
     more: Document,
-  ): AsyncGenerator<{ readonly documents: readonly Buffer[]; readonly token: Document | undefined; readonly isFirst: boolean }> {
+  ): AsyncGenerator<{
+    readonly documents: readonly Buffer[];
+    readonly token: Document | undefined;
+    readonly isFirst: boolean;
+  }> {
     const { client } = this.#connection;
     const session = client.startSession({ causalConsistency: false });
     const run = async (each: Document): Promise<Document> =>
@@ -123,13 +130,18 @@ export class ReplicaSet {
     const collectionOf = ({ ns }: Document): string => ns.slice(database.length + 1);
     try {
       for (cursor = await run(command); ; ) {
-        yield { documents: cursor.firstBatch ?? cursor.nextBatch, token: cursor.postBatchResumeToken, isFirst: "firstBatch" in cursor };
+        yield {
+          documents: cursor.firstBatch ?? cursor.nextBatch,
+          token: cursor.postBatchResumeToken,
+          isFirst: "firstBatch" in cursor,
+        };
         if (cursor.id.isZero()) return;
         const batchSize = this.#config["max.batch.size"];
         cursor = await run({ getMore: cursor.id, collection: collectionOf(cursor), batchSize, ...more });
       }
     } finally {
-      if (cursor?.id.isZero() === false) await run({ killCursors: collectionOf(cursor), cursors: [cursor.id] }).catch(() => {});
+      if (cursor?.id.isZero() === false)
+        await run({ killCursors: collectionOf(cursor), cursors: [cursor.id] }).catch(() => {});
       await session.endSession();
     }
   }
