@@ -1,4 +1,5 @@
 /** Transforms of the user: one function from a record to a record. */
+// biome-ignore lint/style/noRestrictedImports: a pure function
 import { isDeepStrictEqual } from "node:util";
 import { isPlainObject } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../connector/index.ts";

@@ -4,7 +4,6 @@
  * It reads the bytes, because the driver's objects move fields such as `2024` to the front, reorder the fields of a DBRef,
  * and lose dates outside JavaScript's range.
  */
-import { isUtf8 } from "node:buffer";
 import { timestampText } from "@samsa/values";
 import type { MongoDriver } from "../connection.ts";
 
@@ -54,7 +53,8 @@ function sizeOf(type: number, document: Buffer, at: number): number {
 
 function textOf(bytes: Buffer, start: number, end: number): string {
   const text = bytes.toString("utf8", start, end);
-  if (text.includes("\ufffd") && !isUtf8(bytes.subarray(start, end))) throw new Error("A text is not valid UTF-8.");
+  if (text.includes("\ufffd") && !Buffer.from(text).equals(bytes.subarray(start, end)))
+    throw new Error("A text is not valid UTF-8.");
   return text;
 }
 

@@ -44,7 +44,7 @@ function numberOf({ Double, Int32, Long }: MongoDriver, text: string): unknown {
   return Number(text) === (Number(text) | 0) ? new Int32(Number(text)) : Long.fromStringStrict(text);
 }
 
-export function bsonDateOf(timeMs: number): Date {
+export function bsonDateOf(timeMs: number): object {
   if (!(Math.abs(timeMs) <= dateMsMax)) throw new Error("the driver cannot write a date beyond the year 275760");
   // biome-ignore lint/style/noRestrictedGlobals: the driver's type for dates; this does not read the clock
   return new Date(timeMs);

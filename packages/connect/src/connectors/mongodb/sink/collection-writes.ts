@@ -62,7 +62,8 @@ function sizeOf({ BSON }: MongoDriver, write: DocumentWrite, statement: Document
     // Serializing also finds values that the driver refuses, such as a name with U+0000.
     if (BSON.serialize(write.document ?? statement).length <= documentBytesMax) return BSON.serialize(statement).length;
   } catch (error) {
-    if (!(error instanceof RangeError)) throw new RecordRefused(write.change.record, messageOf(error));
+    // The serializer's buffer is little larger than the limit.
+    if ((error as Error).name !== "RangeError") throw new RecordRefused(write.change.record, messageOf(error));
   }
   throw new RecordRefused(write.change.record, "the document is larger than MongoDB's limit of 16 MiB");
 }
