@@ -124,7 +124,7 @@ const suites: readonly Suite[] = [
   { name: "faulty-connectors", needs: [], brokers: ["samsa"] },
   {
     name: "built-in-connectors",
-    needs: ["postgres-server", "mariadb", "mongodb", "redis", "search"],
+    needs: ["postgres-server", "mariadb", "mysql-8.4", "mongodb", "redis", "search"],
     brokers: ["samsa"],
   },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },

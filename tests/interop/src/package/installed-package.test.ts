@@ -199,27 +199,35 @@ async function programServes(project: string): Promise<void> {
 async function connectorsConnect(project: string): Promise<void> {
   const [port = 0, closed = 0] = await freePorts(2);
   const settings = [ports, `samsa.connect.port=${port}`, "log.dirs=connect"].flatMap((each) => ["--override", each]);
-  const node = startDaemon("npx", ["samsa", "start", "--connect", ...settings], { cwd: project, env });
+  const custom = join(project, "node_modules", "samsa-transform-same");
+  mkdirSync(custom);
+  writeFileSync(join(custom, "index.js"), 'module.exports = require("samsa/connect").transform((record) => record);');
+  writeFileSync(join(custom, "package.json"), "{}");
+  const flags = ["--connect", "--connectors", "samsa-transform-same"];
+  const node = startDaemon("npx", ["samsa", "start", ...flags, ...settings], { cwd: project, env });
   await node.said(/Connect worker is ready/);
+  const plugins = await fetch(`http://127.0.0.1:${port}/connector-plugins?connectorsOnly=false`);
+  assert.match(await plugins.text(), /"class":"same","type":"transformation"/);
   const urls = {
     redis: "redis",
     postgresql: "postgres",
     "postgresql-sink": "postgres",
     mariadb: "mariadb",
     mysql: "mysql",
+    mongodb: "mongodb",
   };
   for (const [connector, protocol] of Object.entries(urls)) {
     const config = {
       "connector.class": connector,
       url: `${protocol}://127.0.0.1:${closed}${protocol === "postgres" ? "/shop" : ""}`,
-      ...(["postgresql", "mariadb", "mysql"].includes(connector) ? {} : { topics: "lines" }),
+      ...(["postgresql", "mariadb", "mysql", "mongodb"].includes(connector) ? {} : { topics: "lines" }),
     };
     const headers = { "content-type": "application/json" };
     const where = `http://127.0.0.1:${port}/connectors/${connector}`;
     const answer = await fetch(`${where}/config`, { method: "PUT", headers, body: JSON.stringify(config) });
     let said = await answer.text();
     while (answer.ok && !said.includes("trace")) said = await (await fetch(`${where}/status`)).text();
-    assert.match(said, /ECONNREFUSED/, connector);
+    assert.match(said, connector === "mongodb" ? /npm install mongodb/ : /ECONNREFUSED/, connector);
   }
   await node.end("SIGTERM");
 }
