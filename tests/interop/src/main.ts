@@ -30,6 +30,7 @@ const tests = join(import.meta.dirname, "..", "..");
 const folders = ["interop", "crash", "simulation", "../packages/connect", "../packages/samsa"];
 const both = ["samsa", "apache-kafka"] as const;
 const everyClient: readonly Prerequisite[] = ["kafka", "kcat", "python", "franz", "java-clients"];
+const everyDatabase: Suite["needs"] = ["postgres-server", "mariadb", "mysql-8.4", "mongodb", "redis", "search"];
 /** A suite of MariaDB for each version of MySQL, such as `mysql-8.4-kills`. */
 const onMysql = (name: string, file: string, needs: readonly Prerequisite[] = []): Suite[] =>
   mysqlVersions.map((version) => ({
@@ -122,11 +123,7 @@ const suites: readonly Suite[] = [
   { name: "mongodb-setups", needs: ["mongodb", "postgres-server", "redis"], brokers: ["samsa"] },
   { name: "mongodb-kills", needs: ["mongodb"], brokers: ["samsa"] },
   { name: "faulty-connectors", needs: [], brokers: ["samsa"] },
-  {
-    name: "built-in-connectors",
-    needs: ["postgres-server", "mariadb", "mysql-8.4", "mongodb", "redis", "search"],
-    brokers: ["samsa"],
-  },
+  { name: "built-in-connectors", needs: everyDatabase, brokers: ["samsa"] },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
     name: "long-unknown-responses",
