@@ -126,6 +126,8 @@ export class Catalog {
     const changed = checkUpdates(version.metadata, updates, nowMs);
     const besidesMerge = await withoutMergeSnapshot(versions.warehouse, version.metadata, changed);
     if (mayRemoveRows(version.metadata, besidesMerge)) await permissions.require("DELETE", this.#tables.topicOf(table));
+    if (currentSnapshot(changed) === undefined && changed.snapshots.length > 0)
+      throw new LakeError("refused", "The table would have no current snapshot.");
     await checkAddedFiles(versions.warehouse, changed, updates);
     try {
       return loaded(await versions.commit(version, { requirements, updates, nowMs }));
@@ -149,9 +151,7 @@ function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[
     throw new LakeError("refused", "One of the table updates is incomplete.", { cause: error });
   }
   const hasSchema = changed.schemas.some((schema) => schema["schema-id"] === changed["current-schema-id"]);
-  const hasSnapshot = currentSnapshot(changed) !== undefined || changed.snapshots.length === 0;
-  if (!hasSchema || !hasSnapshot)
-    throw new LakeError("refused", "The table would have no current schema or no current snapshot.");
+  if (!hasSchema) throw new LakeError("refused", "The table would have no current schema.");
   const before = rolledBackColumns(metadata);
   const rolledBack = rolledBackColumns(changed).find((name) => !before.includes(name));
   if (rolledBack !== undefined)
