@@ -117,3 +117,42 @@ test("a partition's only replica keeps its records if its new broker loses power
     await cluster.stopAll();
   });
 });
+
+for (const mover of ["the balancer", "a reassignment"])
+  test(`records with acks=1 survive when ${mover} replaces the leader of a partition below min.insync.replicas`, () => {
+    const cluster = new TestCluster({ 1: ["broker"], 2: combinedRoles, 3: ["broker"] });
+    cluster.simulation.network.conditions.latencyUs = { min: 2000, max: 3000 };
+    const world = cluster.simulation.world("client");
+    const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });
+    const { topics, configs, partitions } = kafka.admin();
+    const stateOf = () => cluster.imageOf(2).topics.topic("t")?.partitions.get(0);
+    return cluster.settle(async () => {
+      await cluster.start();
+      await topics.create([{ name: "t", assignments: [[3, 1]], configs: { "min.insync.replicas": "2" } }]);
+      cluster.kill(3);
+      await cluster.until(() => stateOf()?.isr.join() === "1");
+      const producer = kafka.producer({ acks: 1, idempotent: false, lingerMs: 0, compression: "none" });
+      const sent: Promise<unknown>[] = [];
+      const send = (size: number) => sent.push(producer.send("t", { key: `${sent.length}`, value: Buffer.alloc(size) }));
+      while (sent.length < 20) send(600_000);
+      await Promise.all(sent);
+      const healing = { ...enabled, "samsa.balancer.heal.after.ms": "200" };
+      if (mover === "the balancer") await configs.alter([{ type: "broker", name: "", set: healing }]);
+      else await partitions.reassign([{ topic: "t", partition: 0, replicas: [2, 3] }]);
+      while (stateOf()?.leader === 1) {
+        send(1);
+        await sleep(world.clock, 4);
+      }
+      await Promise.all(sent);
+      await configs.alter([{ type: "topic", name: "t", set: { "min.insync.replicas": "1" } }]);
+      await producer.send("t", { key: "end", value: "" });
+      const stored = new Set<string>();
+      for await (const { key } of kafka.consumer({ topics: "t", from: "earliest" })) {
+        if (`${key}` === "end") break;
+        stored.add(`${key}`);
+      }
+      assert.strictEqual(stored.size, sent.length);
+      await kafka.close();
+      for (const id of [1, 2]) cluster.kill(id);
+    });
+  });

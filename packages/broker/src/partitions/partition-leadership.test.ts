@@ -132,9 +132,9 @@ test("the leader requests to add a caught-up replica to the ISR, and waits for i
   scenario.fetch(2, 100);
   assert.strictEqual(scenario.highWatermark, 100);
   scenario.fetch(3, 99);
-  assert.strictEqual(scenario.leadership.expandInSyncSet(100), undefined, "below the high watermark");
+  assert.strictEqual(scenario.leadership.expandInSyncSet(100, 100), undefined, "below the high watermark");
   scenario.fetch(3, 100);
-  const change = scenario.leadership.expandInSyncSet(100);
+  const change = scenario.leadership.expandInSyncSet(100, 100);
   assert(change !== undefined);
   assert.deepStrictEqual(idsOf(change), [1, 2, 3]);
   assert.strictEqual(scenario.leadership.inSyncCount, 2);
@@ -149,14 +149,14 @@ test("the leader requests to add a caught-up replica to the ISR, and waits for i
 test("a replica does not join the ISR before it reaches the start offset of the leader's epoch", () => {
   const scenario = new Scenario({ isr: [1] });
   scenario.fetch(2, 60);
-  assert.strictEqual(scenario.leadership.expandInSyncSet(50), undefined);
+  assert.strictEqual(scenario.leadership.expandInSyncSet(50, 100), undefined);
   scenario.fetch(2, 100);
-  assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(50)), [1, 2]);
+  assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(50, 100)), [1, 2]);
 });
 
 test("a fenced, stopping or restarted broker does not join the ISR, and its old fetches do not count", () => {
   const scenario = new Scenario({ isr: [1] });
-  const more = () => idsOf(scenario.leadership.expandInSyncSet(0));
+  const more = () => idsOf(scenario.leadership.expandInSyncSet(0, 100));
   scenario.fetch(2, 100);
   const alive = { epoch: 2, fenced: false, inControlledShutdown: false, logDirs: ["d"] };
   scenario.brokers.set(2, { ...alive, fenced: true });
@@ -180,7 +180,7 @@ test("a replica with an offline or full log directory is neither waited for nor 
   scenario.leadership.update({ ...image, ...changed, directories: ["d", "d", "lost"] }, 100);
   assert.strictEqual(scenario.highWatermark, 100);
   scenario.fetch(3, 100);
-  assert.strictEqual(scenario.leadership.expandInSyncSet(100), undefined);
+  assert.strictEqual(scenario.leadership.expandInSyncSet(100, 100), undefined);
 });
 
 test("depending on its error, a rejected ISR change is dropped, waits for metadata or is retried", () => {
@@ -188,22 +188,22 @@ test("depending on its error, a rejected ISR change is dropped, waits for metada
   scenario.fetch(2, 100);
   const response = (change: IsrChange, error: number) =>
     scenario.leadership.onResponse(change, { errorCode: error, leaderEpoch: 0, partitionEpoch: 0, isr: [] });
-  const first = scenario.leadership.expandInSyncSet(0);
+  const first = scenario.leadership.expandInSyncSet(0, 100);
   assert(first !== undefined);
   assert.strictEqual(response(first, errorCode.NOT_CONTROLLER), true);
   assert.strictEqual(response(first, errorCode.INELIGIBLE_REPLICA), false);
-  const second = scenario.leadership.expandInSyncSet(0);
+  const second = scenario.leadership.expandInSyncSet(0, 100);
   assert(second !== undefined);
   assert.strictEqual(response(second, errorCode.INVALID_UPDATE_VERSION), false);
-  assert.strictEqual(scenario.leadership.expandInSyncSet(0), undefined);
+  assert.strictEqual(scenario.leadership.expandInSyncSet(0, 100), undefined);
   scenario.leadership.update({ ...image, isr: [1], partitionEpoch: 11 }, 100);
-  assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(0)), [1, 2]);
+  assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(0, 100)), [1, 2]);
 });
 
 test("metadata older than the AlterPartition response does not revert the ISR", () => {
   const scenario = new Scenario({ isr: [1] });
   scenario.fetch(2, 100);
-  const change = scenario.leadership.expandInSyncSet(0);
+  const change = scenario.leadership.expandInSyncSet(0, 100);
   assert(change !== undefined);
   scenario.leadership.onResponse(change, accepted(change));
   scenario.leadership.update({ ...image, isr: [1], partitionEpoch: 10 }, 100);
@@ -230,17 +230,17 @@ test("a replica does not join the ISR with an offset from another leader epoch",
   const scenario = new Scenario({ isr: [1] });
   scenario.fetch(2, 100);
   scenario.leadership.update({ ...image, isr: [1], leaderEpoch: 7, partitionEpoch: 12 }, scenario.logEndOffset);
-  assert.strictEqual(scenario.leadership.expandInSyncSet(100), undefined);
+  assert.strictEqual(scenario.leadership.expandInSyncSet(100, 100), undefined);
   scenario.fetch(2, 100);
-  assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100)), [1, 2]);
+  assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100, 100)), [1, 2]);
 });
 
 test("a replica that has stopped fetching does not join the ISR, whatever its offset", () => {
   const scenario = new Scenario({ isr: [1] });
   scenario.fetch(2, 100);
   scenario.ms += lagTimeMaxMs + 1;
-  assert.strictEqual(scenario.leadership.expandInSyncSet(100), undefined);
+  assert.strictEqual(scenario.leadership.expandInSyncSet(100, 100), undefined);
   const session = { lastUsedMs: scenario.ms };
   scenario.leadership.becomeIdle(2, session);
-  assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100)), [1, 2]);
+  assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100, 100)), [1, 2]);
 });

@@ -76,6 +76,8 @@ class Follower {
   #endAtLastFetch = unknownOffset;
   /** Undefined until the follower has fetched here. */
   brokerEpoch: Int64 | undefined;
+  /** During a reassignment: the leader's log end offset when this follower, which is not in sync, caught up. */
+  joinOffset: number | undefined;
 
   /** `caughtUpMs`: the time from which `replica.lag.time.max.ms` counts. */
   constructor(id: number, caughtUpMs: number) {
@@ -126,6 +128,7 @@ export class PartitionLeadership {
   /** The committed in-sync set. */
   #inSync: readonly number[] = [];
   #pendingChange: IsrChange | undefined;
+  #isReassigning = false;
   /** The leader's log end offset when its epoch began. */
   epochStartOffset = 0;
 
@@ -142,6 +145,11 @@ export class PartitionLeadership {
     return this.#pendingChange?.kind === "more" ? this.#pendingChange.inSync.length : this.#inSync.length;
   }
 
+  /** Whether a follower has caught up during a reassignment, and is about to be in sync. */
+  get hasJoiningFollower(): boolean {
+    return this.#followers.some(({ joinOffset }) => joinOffset !== undefined);
+  }
+
   isInSync(replicaId: number): boolean {
     return this.#inSync.includes(replicaId);
   }
@@ -155,6 +163,8 @@ export class PartitionLeadership {
     const others = image.replicas.filter((id) => id !== nodeId);
     this.#followers = others.map((id) => this.#follower(id) ?? new Follower(id, never));
     this.#image = image;
+    this.#isReassigning = image.addingReplicas.length + image.removingReplicas.length > 0;
+    if (!this.#isReassigning) for (const follower of this.#followers) follower.joinOffset = undefined;
     this.#inSync = image.isr;
     this.#partitionEpoch = image.partitionEpoch;
     if (image.leaderEpoch > this.#leaderEpoch) this.#beginEpoch(image.leaderEpoch, logEndOffset);
@@ -233,18 +243,33 @@ export class PartitionLeadership {
   }
 
   /** Requests to add a follower that has caught up and still fetches, if no other change is pending. */
-  expandInSyncSet(highWatermark: number): IsrChange | undefined {
+  expandInSyncSet(highWatermark: number, logEndOffset: number): IsrChange | undefined {
+    if (this.#isReassigning) this.#updateJoinOffsets(logEndOffset);
     if (this.#pendingChange !== undefined || this.#inSync.length > this.#followers.length) return undefined;
     const enough = Math.max(highWatermark, this.epochStartOffset);
     const context = this.#context;
     const sinceMs = context.nowMs() - context.lagTimeMaxMs;
     const isThere = (each: Follower) => each.endOffset >= enough && each.lastSeenMs >= sinceMs;
-    const isDue = (each: Follower) => isThere(each) && !this.isInSync(each.id) && this.#isEligible(each);
+    const mayLead = ({ endOffset, joinOffset }: Follower) =>
+      !this.#isReassigning || (joinOffset !== undefined && endOffset >= joinOffset);
+    const isDue = (each: Follower) =>
+      isThere(each) && mayLead(each) && !this.isInSync(each.id) && this.#isEligible(each);
     const follower = this.#followers.find(isDue);
     if (follower === undefined) return undefined;
     // If the controller refuses this one, the others have their turn first.
     this.#followers = [...this.#followers.filter((each) => each !== follower), follower];
     return this.#request("more", [...this.#inSync, follower.id]);
+  }
+
+  /**
+   * A follower that joins may complete the reassignment, and lead at once. The high watermark is not enough for that:
+   * it stands still below `min.insync.replicas`, while records with `acks=1` are still acknowledged.
+   */
+  #updateJoinOffsets(logEndOffset: number): void {
+    for (const each of this.#followers) {
+      const isJoining = !this.isInSync(each.id) && this.#isCaughtUp(each, logEndOffset) && this.#isEligible(each);
+      each.joinOffset = isJoining ? (each.joinOffset ?? logEndOffset) : undefined;
+    }
   }
 
   /** Requests to remove the replicas that have been behind for too long. */

@@ -435,6 +435,11 @@ export class Partition {
     return this.#image.removingReplicas.includes(this.#image.leader);
   }
 
+  /** Whether a follower is about to be in sync, which may complete the reassignment that removes this leader. */
+  get isHandingOver(): boolean {
+    return this.isLeaderBeingRemoved && this.#leadership?.hasJoiningFollower === true;
+  }
+
   get isAtMinInSyncReplicas(): boolean {
     return this.#inSyncCount === this.#minInSyncReplicas;
   }
@@ -503,7 +508,7 @@ export class Partition {
     const before = leadership.endOffsetOf(fetch.replicaId);
     const error = leadership.fetched(fetch);
     if (error !== errorCode.NONE) return error;
-    this.#alter(leadership.expandInSyncSet(this.log.highWatermark));
+    this.#expandInSyncSet();
     if (fetch.endOffset !== before) this.#raiseHighWatermark();
     if (this.#startWaits !== undefined && this.#startWaits.size > 0) this.#startWaits.reached(this.lowWatermark);
     return errorCode.NONE;
@@ -529,7 +534,7 @@ export class Partition {
     this.#alter(leadership.shrinkInSyncSet(this.log.logEndOffset));
     // A replica that was about to be in sync may be gone for good.
     this.#raiseHighWatermark();
-    this.#alter(leadership.expandInSyncSet(this.log.highWatermark));
+    this.#expandInSyncSet();
     if (this.#startWaits !== undefined && this.#startWaits.size > 0) this.#startWaits.reached(this.lowWatermark);
   }
 
@@ -541,7 +546,11 @@ export class Partition {
     this.#inSyncCount = leadership.inSyncCount;
     // The high watermark comes first: it may have been held back by the replica that was just removed.
     this.#raiseHighWatermark();
-    if (response.errorCode === errorCode.NONE) this.#alter(leadership.expandInSyncSet(this.log.highWatermark));
+    if (response.errorCode === errorCode.NONE) this.#expandInSyncSet();
+  }
+
+  #expandInSyncSet(): void {
+    this.#alter(this.#leadership?.expandInSyncSet(this.log.highWatermark, this.log.logEndOffset));
   }
 
   #alter(change: IsrChange | undefined): void {
@@ -583,7 +592,7 @@ export class Partition {
     this.#advance(0);
     if (this.#leadership === undefined || this.#inSyncCount === this.#replicaCount) return;
     // The brokers of this image are not visible yet, and it may have removed a replica because its directory failed.
-    this.#context.defer(() => this.#alter(this.#leadership?.expandInSyncSet(this.log.highWatermark)));
+    this.#context.defer(() => this.#expandInSyncSet());
   }
 
   #newLeadership(): PartitionLeadership {

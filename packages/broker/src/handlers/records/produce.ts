@@ -166,7 +166,8 @@ class ProduceOperation {
     const needsCommit = this.#needsCommit(partition) || this.#wouldLoseRecords(partition);
     partition.append({ records: data.records, owner: frame, origin: "client", transactionVersion }, (result) => {
       outcome.partitions[at] = { partition, result };
-      const isWaitedFor = needsCommit && result.error === errorCode.NONE;
+      // A move may have advanced during the append.
+      const isWaitedFor = (needsCommit || this.#wouldLoseRecords(partition)) && result.error === errorCode.NONE;
       if (isWaitedFor && partition.log.highWatermark <= result.lastOffset) this.#awaitReplicas(partition, outcome, at);
       else this.#done();
     });
@@ -177,9 +178,10 @@ class ProduceOperation {
     return this.#exchange.request.acks === -1 || partition.isDiskless;
   }
 
-  /** With too few in-sync replicas nothing is committed, so `acks=1` cannot wait. */
+  /** With too few in-sync replicas nothing is committed, so `acks=1` waits only for the end of the move. */
   #wouldLoseRecords(partition: Partition): boolean {
-    if (this.#exchange.request.acks !== 1 || partition.underMinInSyncReplicas) return false;
+    if (this.#exchange.request.acks !== 1) return false;
+    if (partition.underMinInSyncReplicas) return partition.isHandingOver;
     return isLeaderMoving(partition, this.#services.partitions.visible);
   }
 
