@@ -1,5 +1,8 @@
 /** The data flow of any Kafka cluster: groups, a streams application, and 2,000 topics. And its health. */
 import assert from "node:assert/strict";
+import { mkdtempDisposable } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { Builder, run } from "@samsa/streams";
@@ -21,7 +24,8 @@ test("a streams application is between its topics, without its changelog, and a 
     .toStream()
     .mapValues(String)
     .to("counts", { key: text, value: text });
-  await using _ = await run(builder, { brokers: bootstrap, applicationId: "counter", guarantee: "exactly-once" });
+  await using state = await mkdtempDisposable(join(tmpdir(), "samsa-flow-"));
+  await using _ = await run(builder, { brokers: bootstrap, applicationId: "counter", guarantee: "exactly-once", stateDirectory: state.path });
   const page = await openPage("/flow");
   await page.getByTitle(/^counter\nTo topic counts/).waitFor();
   assert.deepEqual((await page.locator(".flow-name").allTextContents()).sort(), [
