@@ -25,7 +25,12 @@ test("a streams application is between its topics, without its changelog, and a 
     .mapValues(String)
     .to("counts", { key: text, value: text });
   await using state = await mkdtempDisposable(join(tmpdir(), "samsa-flow-"));
-  await using _ = await run(builder, { brokers: bootstrap, applicationId: "counter", guarantee: "exactly-once", stateDirectory: state.path });
+  await using _ = await run(builder, {
+    brokers: bootstrap,
+    applicationId: "counter",
+    guarantee: "exactly-once",
+    stateDirectory: state.path,
+  });
   const page = await openPage("/flow");
   await page.getByTitle(/^counter\nTo topic counts/).waitFor();
   assert.deepEqual((await page.locator(".flow-name").allTextContents()).sort(), [

@@ -133,7 +133,8 @@ for (const mover of ["the balancer", "a reassignment"])
       await cluster.until(() => stateOf()?.isr.join() === "1");
       const producer = kafka.producer({ acks: 1, idempotent: false, lingerMs: 0, compression: "none" });
       const sent: Promise<unknown>[] = [];
-      const send = (size: number) => sent.push(producer.send("t", { key: `${sent.length}`, value: Buffer.alloc(size) }));
+      const send = (size: number) =>
+        sent.push(producer.send("t", { key: `${sent.length}`, value: Buffer.alloc(size) }));
       while (sent.length < 20) send(600_000);
       await Promise.all(sent);
       const healing = { ...enabled, "samsa.balancer.heal.after.ms": "200" };
@@ -156,3 +157,26 @@ for (const mover of ["the balancer", "a reassignment"])
       for (const id of [1, 2]) cluster.kill(id);
     });
   });
+
+test("records above the high watermark survive if their new broker loses power just after the move", () => {
+  const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"], 3: ["broker"] });
+  const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
+  const { topics, partitions } = kafka.admin();
+  const stateOf = () => cluster.imageOf(1).topics.topic("t")?.partitions.get(0);
+  return cluster.settle(async () => {
+    await cluster.start();
+    const configs = { "min.insync.replicas": "2", "unclean.leader.election.enable": "true" };
+    await topics.create([{ name: "t", assignments: [[1, 3]], configs }]);
+    cluster.kill(3);
+    await cluster.until(() => stateOf()?.isr.join() === "1");
+    const producer = kafka.producer({ acks: 1, idempotent: false, compression: "none" });
+    for (let count = 0; count < 5; count++) await producer.send("t", { value: Buffer.alloc(600_000) });
+    await partitions.reassign([{ topic: "t", partition: 0, replicas: [2, 3] }]);
+    await cluster.until(() => stateOf()?.leader === 2);
+    cluster.losePower(2);
+    await cluster.start([2]);
+    assert.strictEqual((await producer.send("t", { value: "next" })).offset, 5);
+    await kafka.close();
+    for (const id of [1, 2]) cluster.kill(id);
+  });
+});

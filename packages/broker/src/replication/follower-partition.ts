@@ -49,7 +49,8 @@ export class FollowerPartition {
   #isBusy = false;
   /** The log was empty in this leader epoch, and has not been in sync since. */
   #isNewCopy = false;
-  #isCopyFlushed = false;
+  /** The log end offset at the last flush of a new replica. */
+  #flushedOffset = 0;
   #failures = 0;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   #lastLoggedError = "";
@@ -117,8 +118,10 @@ export class FollowerPartition {
     const error = await this.#append(batches, data, frame);
     if (error === errorCode.NONE) this.#failures = 0;
     else this.#pause(error);
-    const isCopied = error === errorCode.NONE && this.recordsBehind === 0 && log.logEndOffset > 0;
-    if (isCopied && !this.#isCopyFlushed && this.partition.isBeingAdded) this.#takeTime(() => this.#flushCopy());
+    const isCopied = error === errorCode.NONE && this.recordsBehind === 0 && log.logEndOffset > this.#flushedOffset;
+    // Once is not enough, because the leader's log can go far beyond its high watermark.
+    if (isCopied && this.partition.isBeingAdded && !this.partition.isInSync(this.#options.nodeId))
+      this.#takeTime(() => this.#flushCopy());
   }
 
   /**
@@ -126,8 +129,9 @@ export class FollowerPartition {
    * that were durable on the old one. A failed flush fails the log, which ends the fetches.
    */
   async #flushCopy(): Promise<void> {
-    await new Promise((resolve) => this.partition.log.flush(resolve));
-    this.#isCopyFlushed = true;
+    const { log } = this.partition;
+    await new Promise((resolve) => log.flush(resolve));
+    this.#flushedOffset = log.logEndOffset;
   }
 
   /** The removed records may have been tombstones or transaction markers for records in this log. */
