@@ -9,7 +9,10 @@ import { DisklessError } from "./stored-format.ts";
 
 /** Apache Kafka's lock file. It must never be opened, because closing it would release the lock. */
 export const lockName = ".lock";
-/** Has the old cache during a download: if the store turns out to be damaged, that may be the last copy. */
+/**
+ * Exists until a download is complete. It has the old cache: if the store turns out to be damaged, that may be the last
+ * copy.
+ */
 const previousName = ".samsa_previous_cache";
 /** These are not journaled. */
 const localNames: ReadonlySet<string> = new Set([lockName, disklessCacheMarkName, previousName, "lost+found"]);
@@ -44,6 +47,10 @@ export class CacheDirectory {
     return `${this.path}/${disklessCacheMarkName}`;
   }
 
+  get previousPath(): string {
+    return `${this.path}/${previousName}`;
+  }
+
   async #contents(): Promise<string[]> {
     return (await this.#files.list(this.path)).filter((name) => !localNames.has(name));
   }
@@ -53,24 +60,46 @@ export class CacheDirectory {
     return (await this.#contents()).length === 0 ? "empty" : "data";
   }
 
-  /** Not with `replace`, because its temporary file would count as data after a kill. */
-  async mark(location: string): Promise<void> {
-    const text = Buffer.from(`This directory is a cache of ${location}. Each start discards it.\n`);
-    const file = await this.#files.open(this.#markPath, "write");
+  /**
+   * `storedNumber`: a journal object that the store is known to have had. Not with `replace`, because its temporary
+   * file would count as data after a kill.
+   */
+  async mark(location: string, storedNumber: number): Promise<void> {
+    this.updateMark(location, storedNumber);
+    await this.#files.syncDirectory(this.path);
+  }
+
+  /** Like `mark`, but not durable. Throws `FileSystemError`. */
+  updateMark(location: string, storedNumber: number): void {
+    const text = Buffer.from(
+      `This directory is a cache of ${location}. Each start discards it.\nNewest journal object: ${storedNumber}\n`,
+    );
+    const file = this.#files.openNow(this.#markPath, "write");
     try {
       file.writeNow([text], 0);
       file.truncateNow(text.length);
     } finally {
-      await file.close();
+      file.closeNow();
     }
-    await this.#files.syncDirectory(this.path);
+  }
+
+  /** The number in the mark; 0 if there is none. */
+  async storedNumber(): Promise<number> {
+    if ((await this.state()) !== "cache") return 0;
+    const text = (await this.#files.readWhole(this.#markPath)).toString();
+    return Number(/^Newest journal object: (\d+)$/m.exec(text)?.[1] ?? 0);
+  }
+
+  /** Such a directory has files of the full size that lack their content. */
+  async hasUnfinishedDownload(): Promise<boolean> {
+    return (await this.#files.status(this.previousPath)) !== undefined;
   }
 
   /** Empties a marked directory. The content is kept until `deletePrevious`, unless an earlier one is being kept. */
   async clear(): Promise<void> {
     const files = this.#files;
     if ((await this.state()) !== "cache") throw new DisklessError(`${this.path} is no longer marked as a cache.`);
-    const previous = `${this.path}/${previousName}`;
+    const previous = this.previousPath;
     const isKept = (await files.status(previous)) === undefined;
     await files.makeDirectory(previous);
     for (const name of await this.#contents()) {
@@ -79,8 +108,14 @@ export class CacheDirectory {
     }
   }
 
+  /** Frees the space of the old cache. The download stays unfinished. */
+  async emptyPrevious(): Promise<void> {
+    for (const name of await this.#files.list(this.previousPath))
+      await this.#files.removeTree(`${this.previousPath}/${name}`);
+  }
+
   deletePrevious(): Promise<void> {
-    return this.#files.removeTree(`${this.path}/${previousName}`);
+    return this.#files.removeTree(this.previousPath);
   }
 
   /** Makes the files of `tree` durable, and the directory an ordinary one. */

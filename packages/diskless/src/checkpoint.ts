@@ -7,7 +7,7 @@
  * Invariant: at least half of each pack of a checkpoint is in use, so packs take at most twice the directory's size.
  */
 import type { FileSystem } from "@samsa/env";
-import type { FileTree, TreeFile } from "./file-tree.ts";
+import { checkCachedSize, type FileTree, type TreeFile } from "./file-tree.ts";
 import type { JournalStore } from "./journal-store.ts";
 import {
   type CheckpointHeader,
@@ -115,10 +115,11 @@ class PackWriter {
   }
 
   /** Has zeros where the file has been truncated meanwhile. */
-  async #read({ path }: TreeFile, position: number, length: number): Promise<Buffer> {
+  async #read(recorded: TreeFile, position: number, length: number): Promise<Buffer> {
     const { files, directory } = this.#options;
     const bytes = Buffer.alloc(length);
-    const file = files.openNow(`${directory}/${path}`, "read");
+    const file = files.openNow(`${directory}/${recorded.path}`, "read");
+    checkCachedSize(file, recorded);
     await new Promise<void>((resolve, reject) =>
       file.read(bytes, position, (error) => (error === undefined ? resolve() : reject(error))),
     ).finally(() => file.closeNow());

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { crc32 } from "node:zlib";
-import { contentOf, type File, FileSystemError, sleep } from "@samsa/env";
+import { contentOf, disklessCacheMarkName, type File, FileSystemError, sleep } from "@samsa/env";
 import type { DisklessDirectory } from "./diskless-directory.ts";
 import { fenceObject } from "./stored-format.ts";
 import { appendText, contentOfDirectory, TestBucket, testPath, whenStored } from "./test-directory.ts";
@@ -216,9 +216,7 @@ simulated("a missing or damaged object stops the start, is named, and the old ca
     const bytes = objects.get(key)!;
     const flipped = (at: number) => Buffer.from(bytes.map((byte, index) => (index === at ? byte ^ 1 : byte)));
     const damaged = [flipped(7), flipped(bytes.length - 1), bytes.subarray(0, -1), Buffer.alloc(0)];
-    // Nothing shows that the newest object has existed.
-    const missing = key === journal.at(-1) ? [] : [undefined, fenceObject];
-    for (const content of [...damaged, ...missing]) {
+    for (const content of [...damaged, undefined, fenceObject]) {
       if (content === undefined) objects.delete(key);
       else objects.set(key, content);
       await assert.rejects(cluster.open("a"), new RegExp(`${key} (is missing|is damaged|has the content)`));
@@ -270,4 +268,62 @@ simulated("a directory is uploaded to an empty store, and refused beside a journ
   await assert.rejects(cluster.open("b"), /is not a cache, and .* already has a journal. Nothing was deleted/);
   assert.deepEqual(own("b"), ofB);
   await appendText(directory, "orders-0/log", "!");
+});
+
+simulated("a store that lacks the newest objects of a cache is refused, and the cache is kept", async (cluster) => {
+  await fill(cluster);
+  const { files } = cluster.simulation.world("a");
+  const newest = cluster.keys("journal/").at(-1)!;
+  const bytes = cluster.bucket.objects.get(newest)!;
+  cluster.bucket.objects.delete(newest);
+  await assert.rejects(cluster.open("a"), new RegExp(`${newest} is missing`));
+  await assert.rejects(cluster.restore("a"), new RegExp(`${newest} is missing`));
+  assert.equal(contentOfDirectory(files).get("log"), "01234567");
+
+  cluster.bucket.objects.set(newest, bytes);
+  await (await cluster.open("b")).close();
+  // Only fences are left, as after a first start that has failed.
+  for (const key of cluster.keys(""))
+    if (!cluster.bucket.objects.get(key)?.equals(fenceObject)) cluster.bucket.objects.delete(key);
+  for (const host of ["a", "b"]) await assert.rejects(cluster.open(host), new RegExp(`${newest} is missing`));
+});
+
+simulated("a cache whose download has failed is not uploaded", async (cluster) => {
+  await fill(cluster);
+  cluster.bucket.objects.delete(cluster.keys("packs/")[0]!);
+  // The second host has no space to keep a previous cache.
+  cluster.simulation.files("b").capacityBytes = 1024 * 1024;
+  for (const host of ["a", "b"]) await assert.rejects(cluster.open(host), /is missing/);
+  cluster.bucket.objects.clear();
+  for (const host of ["a", "b"]) {
+    await cluster.simulation.world(host).files.remove(`${testPath}/${disklessCacheMarkName}`);
+    await assert.rejects(cluster.open(host), /has an unfinished download/);
+  }
+  assert.deepEqual(cluster.keys(""), []);
+});
+
+for (const damage of ["removed", "emptied"]) {
+  simulated(`a file that another program has ${damage} does not reach the store as zeros`, async (cluster) => {
+    const directory = await cluster.open("a");
+    const { files, clock } = cluster.simulation.world("a");
+    await appendText(directory, "log", "acknowledged");
+    await files.remove(`${testPath}/log`);
+    if (damage === "emptied") await files.replace(`${testPath}/log`, "");
+    const reopening = await directory.world.files.open(`${testPath}/log`, "write").catch((error: unknown) => error);
+    for (let count = 0; count < 8; count++) {
+      await appendText(directory, "other", "a");
+      await sleep(clock, 100);
+    }
+    assert.equal((await cluster.restore()).get("log"), "acknowledged");
+    assert.match(String(reopening), /another program/);
+  });
+}
+
+simulated("objects of two writers that share numbers after a deletion are not combined", async (cluster) => {
+  const old = await cluster.open("a", { checkpointObjects: 100 });
+  for (const text of ["a", "b", "c"]) await appendText(old, "log", text);
+  for (const key of cluster.keys("journal/").slice(-2)) cluster.bucket.objects.delete(key);
+  await appendText(await cluster.open("b", { checkpointObjects: 100 }), "log", "x");
+  await appendText(old, "log", "d");
+  await assert.rejects(cluster.restore(), /journal\/0+4 was replaced/);
 });

@@ -1,5 +1,5 @@
 /** Opens a directory whose changes are journaled in an object store. */
-import { type DirectoryJournal, type JournalStatus, type ObjectStore, readableSize, type World } from "@samsa/env";
+import { type DirectoryJournal, FileSystemError, type JournalStatus, type ObjectStore, readableSize, type World } from "@samsa/env";
 import { CacheDirectory } from "./cache-directory.ts";
 import { CheckpointSchedule } from "./checkpoint-schedule.ts";
 import { fencedStore } from "./fenced-store.ts";
@@ -75,7 +75,10 @@ class OpenDirectory implements DisklessDirectory, DirectoryJournal {
 
   constructor(world: World, { directory, intervalMs, checkpointObjects }: DisklessOptions, parts: DirectoryParts) {
     const { store, position, fence } = parts;
-    const stored = (number: number, sizeInBytes: number): void => this.#checkpoints.stored(number, sizeInBytes);
+    const stored = (number: number, sizeInBytes: number): void => {
+      this.#noteStored(number);
+      this.#checkpoints.stored(number, sizeInBytes);
+    };
     const writer = new JournalWriter(world, { store, position, fence, intervalMs, stored });
     this.#parts = parts;
     this.#writer = writer;
@@ -84,6 +87,17 @@ class OpenDirectory implements DisklessDirectory, DirectoryJournal {
     this.world = { ...world, files, journal: this };
     this.store = fencedStore(parts.objects, writer);
     this.ended = writer.ended;
+  }
+
+  /** Lets the next start on this directory detect a store that has lost its newest objects. */
+  #noteStored(number: number): void {
+    const { directory, store } = this.#parts;
+    try {
+      directory.updateMark(store.locationOf(), number);
+    } catch (error) {
+      // An older number is still true.
+      if (!(error instanceof FileSystemError)) throw error;
+    }
   }
 
   async begin(): Promise<void> {
@@ -110,7 +124,7 @@ class OpenDirectory implements DisklessDirectory, DirectoryJournal {
       loggedMs = clock.monotonicMs();
       logger.info(`Uploaded ${readableSize(bytes)} of ${total}`);
     });
-    await directory.mark(store.locationOf());
+    await directory.mark(store.locationOf(), this.#writer.storedNumber);
   }
 
   get isFenced(): boolean {

@@ -76,7 +76,7 @@ export class Download implements JournalPosition {
   ): Promise<Download> {
     const download = new Download(world, store, directory.path);
     const checkpoint = newest.checkpoint === null ? undefined : (await store.readCheckpoint(newest.checkpoint)).header;
-    await directory.mark(store.locationOf());
+    await directory.mark(store.locationOf(), newest.number);
     await directory.clear();
     await makeRoom(world, directory, checkpoint?.files.reduce((sum, { size }) => sum + size, 0) ?? 0);
     if (checkpoint !== undefined) await download.#unpack(checkpoint);
@@ -116,6 +116,9 @@ export class Download implements JournalPosition {
     for await (const { header, body, sizeInBytes } of objects) {
       if (header.kind === "fence") continue;
       if (header.previous !== this.last.number) throw store.incomplete(journalKey(header.previous), "is missing");
+      // The fence of a checkpoint's last object is not known.
+      if (header.fence <= this.last.number && this.last.fence !== 0 && this.last.fence !== header.fence)
+        throw store.incomplete(journalKey(header.previous), "was replaced by the object of another node");
       let from = 0;
       for (const change of header.changes) {
         const length = change[0] === "write" ? change[3] : 0;
@@ -189,7 +192,7 @@ export class Download implements JournalPosition {
 
 async function makeRoom({ files }: World, directory: CacheDirectory, checkpointBytes: number): Promise<void> {
   if ((await files.space(directory.path)).usableBytes >= checkpointBytes + replayBytes) return;
-  await directory.deletePrevious();
+  await directory.emptyPrevious();
   const { usableBytes } = await files.space(directory.path);
   if (usableBytes >= checkpointBytes) return;
   throw new DisklessError(

@@ -1,5 +1,6 @@
 /** The names and sizes of the directory's files after a sequence of changes, and which of their bytes are in packs. */
 import assert from "node:assert";
+import { type File, FileSystemError } from "@samsa/env";
 import type { Extent, FileChange } from "./stored-format.ts";
 
 class TreeEntry {
@@ -27,6 +28,16 @@ export class TreeFile extends TreeEntry {
     super();
     this.id = id;
   }
+}
+
+/**
+ * Closes the file and throws `FileSystemError` unless it has the size that the journal has recorded. Users may clear a
+ * cache, and the gaps of such a file must not replace the stored bytes.
+ */
+export function checkCachedSize(file: File, { size }: TreeFile): void {
+  if (file.sizeNow() === size) return;
+  file.closeNow();
+  throw new FileSystemError({ code: "EIO", operation: "another program has changed", path: file.path });
 }
 
 export class FileTree {

@@ -8,7 +8,7 @@
 import assert from "node:assert";
 import { type Clock, type File, type FileRange, type FileSystem, FileSystemError, sleep } from "@samsa/env";
 import { lockName } from "./cache-directory.ts";
-import type { FileTree } from "./file-tree.ts";
+import { checkCachedSize, type FileTree } from "./file-tree.ts";
 import type { FileChange } from "./stored-format.ts";
 
 export interface ChangeRecorder {
@@ -81,12 +81,12 @@ class DirectoryChanges {
     const { files, tree, recorder } = this.#options;
     const file = files.openNow(path, mode);
     const name = this.#relative(path);
-    const known = tree.fileAt(name)?.id;
-    const id = known ?? tree.nextFileId;
+    const known = tree.fileAt(name);
+    const id = known?.id ?? tree.nextFileId;
     if (known === undefined) {
       assert(file.sizeNow() === 0, `${path} was written by another program, so it is not in the journal`);
       recorder.record(["create", name, id]);
-    }
+    } else checkCachedSize(file, known);
     return new JournaledFile(file, id, this.#options);
   }
 

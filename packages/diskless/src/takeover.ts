@@ -49,7 +49,7 @@ export async function takeOver(world: World, options: TakeoverOptions): Promise<
       }
       if ((await directory.state()) === "data")
         return { fence, position: emptyPosition(await directory.scan()), needsUpload: true };
-      await directory.mark(store.locationOf());
+      await directory.mark(store.locationOf(), 0);
       await directory.clear();
       await directory.deletePrevious();
       return { fence, position: emptyPosition(new FileTree()), needsUpload: false };
@@ -118,6 +118,11 @@ async function checkDirectory(
 ): Promise<void> {
   const state = await directory.state();
   const location = store.locationOf();
+  const known = await directory.storedNumber();
+  if (entries.length > 0 && known > (newest?.number ?? 0))
+    throw new DisklessError(
+      `${store.locationOf(journalKey(known))} is missing: the cache ${directory.path} shows that it was stored. Without it, acknowledged records would be lost. Check the location of the store, or restore its newest objects. To continue without them, delete the directory.`,
+    );
   if (newest !== undefined) {
     if (state !== "data") return;
     throw new DisklessError(
@@ -127,6 +132,10 @@ async function checkDirectory(
   if (state === "cache" && entries.length === 0)
     throw new DisklessError(
       `${directory.path} is a cache of a journal, but ${location} has none. Check the location of the store. To begin a new cluster, delete the directory. To upload it, delete only ${disklessCacheMarkName} in it.`,
+    );
+  if (state !== "cache" && (await directory.hasUnfinishedDownload()))
+    throw new DisklessError(
+      `${directory.path} has an unfinished download, which cannot be uploaded. The cache from before it is in ${directory.previousPath}, if there was one and enough space. To upload that, move it out and use it as the log directory.`,
     );
   const mayRepeatUpload = state === "data" && entries.length > 0;
   if (!mayRepeatUpload && (await store.untilAvailable(() => store.list(packFolder))).size > 0)

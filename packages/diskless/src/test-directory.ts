@@ -30,8 +30,8 @@ export class TestBucket {
   }
 
   /** Resolves to the content of a restored directory. */
-  async restore(): Promise<Map<string, string>> {
-    const world = this.simulation.world(`restore-${++this.#restores}`);
+  async restore(host = `restore-${++this.#restores}`): Promise<Map<string, string>> {
+    const world = this.simulation.world(host);
     await restoreDirectory(world, { store: this.bucket.from(world.clock), prefix: "shop/", directory: testPath });
     return contentOfDirectory(world.files);
   }

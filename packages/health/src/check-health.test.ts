@@ -80,6 +80,15 @@ test("a voter whose id fetches from another directory is reported as replaced", 
   );
 });
 
+test("a diskless node that refuses records is critical", () => {
+  const health = { disks: [], remoteStorage: null, certificates: [], journalProblem: "The store is unavailable." };
+  const brokers = [{ id: 1, address: undefined, status: "up", health, servers: [] } as const];
+  assert.deepEqual(
+    checkHealth(stateWith({ brokers })).map(({ code, severity, cause }) => [code, severity, cause]),
+    [["journal-stalled", "critical", "Node 1 is diskless and refuses records: The store is unavailable."]],
+  );
+});
+
 test("an expired certificate and a failed server are critical, and a console without its port is no finding", () => {
   const health = { disks: [], remoteStorage: null, certificates: [{ listener: "USERS", expiresMs: nowMs - 60_000 }] };
   const servers = ["console", "sql"].map(

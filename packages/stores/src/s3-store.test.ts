@@ -19,6 +19,7 @@ class MemoryS3 {
   /** The number of requests that get 503. */
   busy = 0;
   requests = 0;
+  hasContinuationTokens = true;
 
   async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = Buffer.concat(await request.toArray());
@@ -83,7 +84,9 @@ class MemoryS3 {
       .slice(first, first + pageKeys)
       .map((key) => `<Contents><Key>${key}</Key><Size>${this.objects.get(key)?.length}</Size></Contents>`);
     const next = first + pageKeys;
-    return `<R>${entries.join("")}${next < keys.length ? `<NextContinuationToken>${next}</NextContinuationToken>` : ""}</R>`;
+    const isTruncated = next < keys.length;
+    if (isTruncated && this.hasContinuationTokens) entries.push(`<NextContinuationToken>${next}</NextContinuationToken>`);
+    return `<R><IsTruncated>${isTruncated}</IsTruncated>${entries.join("")}</R>`;
   }
 }
 
@@ -128,6 +131,13 @@ test("objects are written whole or in parts, read in ranges, listed and deleted"
     ]);
     await store.delete(["shop/small", "shop/never"]);
     assert.deepEqual([...server.objects.keys()], ["shop/a b+c/1.log", "shop/empty", "other"]);
+  }));
+
+test("a truncated list without a continuation token fails instead of omitting objects", () =>
+  withServer(async (server, storeOf) => {
+    for (const key of ["a", "b", "c"]) server.objects.set(key, Buffer.alloc(0));
+    server.hasContinuationTokens = false;
+    await assert.rejects(Array.fromAsync(storeOf("events").list("")), /truncated list without a continuation token/);
   }));
 
 test("S3 requests are retried on 503, and missing objects and denied access get specific errors", () =>
