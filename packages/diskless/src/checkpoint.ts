@@ -119,10 +119,10 @@ class PackWriter {
     const { files, directory } = this.#options;
     const bytes = Buffer.alloc(length);
     const file = files.openNow(`${directory}/${recorded.path}`, "read");
-    checkCachedSize(file, recorded);
-    await new Promise<void>((resolve, reject) =>
-      file.read(bytes, position, (error) => (error === undefined ? resolve() : reject(error))),
-    ).finally(() => file.closeNow());
+    await new Promise<void>((resolve, reject) => {
+      checkCachedSize(file, recorded);
+      file.read(bytes, position, (error) => (error === undefined ? resolve() : reject(error)));
+    }).finally(() => file.closeNow());
     return bytes;
   }
 

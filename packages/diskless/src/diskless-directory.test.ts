@@ -307,15 +307,16 @@ for (const damage of ["removed", "emptied"]) {
     const directory = await cluster.open("a");
     const { files, clock } = cluster.simulation.world("a");
     await appendText(directory, "log", "acknowledged");
-    await files.remove(`${testPath}/log`);
-    if (damage === "emptied") await files.replace(`${testPath}/log`, "");
-    const reopening = await directory.world.files.open(`${testPath}/log`, "write").catch((error: unknown) => error);
+    if (damage === "removed") await files.remove(`${testPath}/log`);
+    const file = directory.world.files.openNow(`${testPath}/log`, "write");
+    if (damage === "emptied") files.openNow(`${testPath}/log`, "write").truncateNow(0);
+    assert.throws(() => file.writeNow([Buffer.from("more")], "acknowledged".length), /another program/);
+    assert.throws(() => file.truncateNow(3), /another program/);
     for (let count = 0; count < 8; count++) {
       await appendText(directory, "other", "a");
       await sleep(clock, 100);
     }
     assert.equal((await cluster.restore()).get("log"), "acknowledged");
-    assert.match(String(reopening), /another program/);
   });
 }
 

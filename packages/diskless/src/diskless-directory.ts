@@ -1,5 +1,12 @@
 /** Opens a directory whose changes are journaled in an object store. */
-import { type DirectoryJournal, FileSystemError, type JournalStatus, type ObjectStore, readableSize, type World } from "@samsa/env";
+import {
+  type DirectoryJournal,
+  FileSystemError,
+  type JournalStatus,
+  type ObjectStore,
+  readableSize,
+  type World,
+} from "@samsa/env";
 import { CacheDirectory } from "./cache-directory.ts";
 import { CheckpointSchedule } from "./checkpoint-schedule.ts";
 import { fencedStore } from "./fenced-store.ts";

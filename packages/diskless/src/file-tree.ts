@@ -31,12 +31,11 @@ export class TreeFile extends TreeEntry {
 }
 
 /**
- * Closes the file and throws `FileSystemError` unless it has the size that the journal has recorded. Users may clear a
- * cache, and the gaps of such a file must not replace the stored bytes.
+ * Throws `FileSystemError` unless the file has the size that the journal has recorded. Users may clear a cache, and the
+ * gaps of such a file must not replace the stored bytes.
  */
-export function checkCachedSize(file: File, { size }: TreeFile): void {
-  if (file.sizeNow() === size) return;
-  file.closeNow();
+export function checkCachedSize(file: File, recorded: TreeFile | undefined): void {
+  if (recorded === undefined || file.sizeNow() === recorded.size) return;
   throw new FileSystemError({ code: "EIO", operation: "another program has changed", path: file.path });
 }
 

@@ -81,12 +81,12 @@ class DirectoryChanges {
     const { files, tree, recorder } = this.#options;
     const file = files.openNow(path, mode);
     const name = this.#relative(path);
-    const known = tree.fileAt(name);
-    const id = known?.id ?? tree.nextFileId;
+    const known = tree.fileAt(name)?.id;
+    const id = known ?? tree.nextFileId;
     if (known === undefined) {
       assert(file.sizeNow() === 0, `${path} was written by another program, so it is not in the journal`);
       recorder.record(["create", name, id]);
-    } else checkCachedSize(file, known);
+    }
     return new JournaledFile(file, id, this.#options);
   }
 
@@ -155,6 +155,7 @@ class JournaledFile implements File {
   }
 
   writeNow(parts: readonly Buffer[], position: number): void {
+    checkCachedSize(this.#file, this.#options.tree.files.get(this.#id));
     try {
       this.#file.writeNow(parts, position);
     } catch (error) {
@@ -184,6 +185,7 @@ class JournaledFile implements File {
 
   truncateNow(size: number): void {
     const { tree, recorder } = this.#options;
+    checkCachedSize(this.#file, tree.files.get(this.#id));
     this.#file.truncateNow(size);
     if ((tree.files.get(this.#id)?.size ?? size) !== size) recorder.record(["truncate", this.#id, size]);
   }

@@ -85,7 +85,8 @@ class MemoryS3 {
       .map((key) => `<Contents><Key>${key}</Key><Size>${this.objects.get(key)?.length}</Size></Contents>`);
     const next = first + pageKeys;
     const isTruncated = next < keys.length;
-    if (isTruncated && this.hasContinuationTokens) entries.push(`<NextContinuationToken>${next}</NextContinuationToken>`);
+    if (isTruncated && this.hasContinuationTokens)
+      entries.push(`<NextContinuationToken>${next}</NextContinuationToken>`);
     return `<R><IsTruncated>${isTruncated}</IsTruncated>${entries.join("")}</R>`;
   }
 }
@@ -137,7 +138,10 @@ test("a truncated list without a continuation token fails instead of omitting ob
   withServer(async (server, storeOf) => {
     for (const key of ["a", "b", "c"]) server.objects.set(key, Buffer.alloc(0));
     server.hasContinuationTokens = false;
-    await assert.rejects(Array.fromAsync(storeOf("events").list("")), /truncated list without a continuation token/);
+    const list = async () => {
+      for await (const _ of storeOf("events").list(""));
+    };
+    await assert.rejects(list, /truncated list without a continuation token/);
   }));
 
 test("S3 requests are retried on 503, and missing objects and denied access get specific errors", () =>

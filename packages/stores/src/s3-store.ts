@@ -102,7 +102,10 @@ export class S3Store implements ObjectStore {
       [token] = xmlElementTexts(xml, "NextContinuationToken");
       // A server that only has the first version of ListObjects responds like this.
       if (!token && xmlElementTexts(xml, "IsTruncated")[0] === "true")
-        throw new ObjectStoreError("refused", `${this.location} returned a truncated list without a continuation token`);
+        throw new ObjectStoreError(
+          "refused",
+          `${this.location} returned a truncated list without a continuation token`,
+        );
     }
   }
 }

@@ -65,6 +65,17 @@ export class DisklessNodes {
     await (await createNode(world, config)).start();
   }
 
+  /** Starts a node on the first host that is not diskless. */
+  async startOrdinary(): Promise<Node> {
+    const [host] = hosts;
+    const world = this.simulation.world(host);
+    const config = simulatedNodeConfig({ nodeId: 1, host, voters: [{ nodeId: 1, host, port: controllerPort }] });
+    await formatSimulatedNode(world, config, { clusterId });
+    const node = await createNode(world, config);
+    await node.start();
+    return node;
+  }
+
   async start(host: Host): Promise<RunningDisklessNode> {
     const own = this.simulation.world(host);
     const directory = await openDisklessDirectory(own, {

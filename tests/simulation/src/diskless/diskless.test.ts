@@ -5,6 +5,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Kafka, text } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
+import { configResourceType } from "@samsa/protocol";
+import { alterConfigsRequest } from "@samsa/protocol/messages/alter-configs-request";
+import { alterConfigsResponse } from "@samsa/protocol/messages/alter-configs-response";
 import { DisklessNodes, hosts } from "./diskless-nodes.ts";
 
 const seeds = Number(process.env.SAMSA_SEEDS ?? 1);
@@ -124,8 +128,38 @@ simulated("while the store is away producers get a retriable error, and stored r
   assert.equal((await readAll(kafka, "orders")).size, 5);
 });
 
-simulated("another broker cannot register with a diskless node", async (nodes) => {
+simulated("AlterConfigs keeps a topic tiered although it does not repeat the key", async (nodes) => {
+  const { node } = await nodes.start("one");
+  await nodes.kafka.admin().topics.create([{ name: "orders", configs: { "segment.ms": "60000" } }]);
+  const configs = [{ name: "remote.log.delete.on.disable", value: "true" }];
+  const { responses } = await nodes.kafka.cluster.send(
+    "any",
+    { request: alterConfigsRequest, response: alterConfigsResponse },
+    () => ({ resources: [{ resourceType: configResourceType.topic, resourceName: "orders", configs }] }),
+    { deadline: new Deadline(nodes.kafka.cluster.world.clock, 10_000) },
+  );
+  assert.equal(responses[0]?.errorCode, 0);
+  await nodes.sleep(1000);
+  const properties = node.inspect()?.image.configurations.properties(configResourceType.topic, "orders");
+  assert.deepEqual(Object.fromEntries(properties ?? []), {
+    "remote.log.delete.on.disable": "true",
+    "remote.storage.enable": "true",
+  });
+});
+
+simulated("a directory that had other brokers is refused", async (nodes) => {
+  const ordinary = await nodes.startOrdinary();
+  await nodes.startOtherBroker();
+  nodes.simulation.kill("other");
+  await ordinary.stop();
+  await assert.rejects(nodes.start("one"), /cannot be part of a cluster, and this one has the brokers 2/);
+});
+
+simulated("a diskless node accepts neither another broker nor another voter", async (nodes) => {
   await nodes.start("one");
+  const endpoints = [{ name: "CONTROLLER", host: "other", port: 9093 }];
+  const voter = { id: 2, directoryId: "otherotherotherotherow", endpoints };
+  await assert.rejects(nodes.kafka.admin().cluster.addVoter(voter), /accepts no other voters/);
   await assert.rejects(nodes.startOtherBroker(), /rejected the registration of broker 2/);
 });
 
