@@ -95,3 +95,11 @@ test("masking a configuration keeps config provider references and non-secret se
     ...{ "producer.sasl.jaas.config": "[hidden]", "value.converter.schema.registry.url": "http://shop:[hidden]@host" },
   });
 });
+
+test("a new source with the transform outbox does not get snapshot.on.alter, which would repeat its events", () => {
+  for (const type of ["outbox", "io.debezium.transforms.outbox.EventRouter"]) {
+    const config = { "connector.class": "postgresql", transforms: "first, events", "transforms.events.type": type };
+    const created = withCreationDefaults(config, undefined);
+    assert.deepEqual([created["snapshot.on.alter"], created["include.unknown.datatypes"]], [undefined, "true"]);
+  }
+});

@@ -1,8 +1,10 @@
 /** Defaults and checks that apply only to connectors that are created now, so that stored ones continue unchanged. */
 import type { SettingError } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
+import { outbox } from "../transforms/debezium-routes.ts";
 import { compilePattern } from "../transforms/patterns.ts";
 import type { FrameworkSettings } from "./connector-configuration.ts";
+import { findPlugin } from "./plugins.ts";
 
 /** With these, a copy equals its source. The Java classes do not get them. */
 const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
@@ -32,8 +34,13 @@ export function withCreationDefaults(config: StringMap, stored: StringMap | unde
   const missing = Object.entries(newConnectorDefaults(config["connector.class"])).filter(
     ([setting, value]) => config[setting] === undefined && (stored === undefined || stored[setting] === value),
   );
-  return { ...config, ...Object.fromEntries(missing) };
+  // A second snapshot of an outbox would publish its events again.
+  const added = hasOutbox(config) ? missing.filter(([setting]) => setting !== "snapshot.on.alter") : missing;
+  return { ...config, ...Object.fromEntries(added) };
 }
+
+const hasOutbox = (config: StringMap): boolean =>
+  (config.transforms ?? "").split(",").some((name) => findPlugin([outbox], config[`transforms.${name.trim()}.type`] ?? ""));
 
 /** Kafka refuses a sink that reads its own dead letters (KAFKA-9985). */
 export function readsOwnDeadLetterTopic(framework: FrameworkSettings): SettingError[] {

@@ -1,5 +1,5 @@
 /** The conversions of Kafka's `Cast`, which are those of Java's number classes. */
-import { isExactNumber, shortestFloat32 } from "@samsa/values";
+import { defaultPlaceholder, isExactNumber, placeholderPredicate, shortestFloat32 } from "@samsa/values";
 import type { Data, SchemaType } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
 import { textOf, timeTextOf } from "../converters/value-text.ts";
@@ -66,8 +66,12 @@ function floatOf(operand: Operand): number {
   return Number(special ?? digits);
 }
 
+const isPlaceholder = placeholderPredicate();
+
 function stringOf(data: Data): string {
   const { schema, value } = data;
+  // Sinks would take the JSON text of this list for the new value.
+  if (Array.isArray(value) && isPlaceholder(value)) return defaultPlaceholder;
   if (ArrayBuffer.isView(value)) return Buffer.from(value as Uint8Array).toString("base64");
   if (typeof value !== "number") return textOf(schema, value);
   if (typeof operandOf(data) === "bigint") return timeTextOf(schema, value) ?? String(value);

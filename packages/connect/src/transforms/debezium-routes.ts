@@ -1,9 +1,11 @@
 /** Debezium's ByLogicalTableRouter, which joins the topics of several tables, and its outbox. */
-import { isPlainObject, parseLosslessJson } from "@samsa/values";
+import { isPlainObject, parseLosslessJson, parseTimestamp, printUnquoted } from "@samsa/values";
 import type { Data, Header, Schema } from "../connector/index.ts";
+import { typeOfData } from "../connector/types.ts";
+import { toJsonValue } from "../converters/json-values.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import { compilePattern, patternError } from "./patterns.ts";
-import { type Field, fieldAt, SchemaChangeCache, schemaOfField, withFields } from "./structs.ts";
+import { type Field, fieldAt, SchemaChangeCache, withFields } from "./structs.ts";
 import { transformPlugin } from "./transform.ts";
 
 export const logicalTableRouter = transformPlugin({
@@ -52,12 +54,6 @@ export const logicalTableRouter = transformPlugin({
     };
   },
 });
-
-const perMs: Readonly<Record<string, number>> = {
-  "io.debezium.time.Timestamp": 1,
-  "io.debezium.time.MicroTimestamp": 1000,
-  "io.debezium.time.NanoTimestamp": 1_000_000,
-};
 
 type Placement = "envelope" | "header" | "partition";
 
@@ -156,7 +152,7 @@ export const outbox = transformPlugin({
       if (record.value.value === null) return undefined;
       if (!isChangeEvent(record.value)) return record;
       const op = fieldAt(record.value, ["op"])?.value;
-      if (op === "d") return undefined;
+      if (op === "d" || op === "t") return undefined;
       if (op === "u") {
         if (config["table.op.invalid.behavior"].toLowerCase() === "fatal")
           throw new Error("A row of the outbox was updated.");
@@ -176,7 +172,7 @@ export const outbox = transformPlugin({
         const { schema, value } = column(field);
         if (placement === "header") headers.push({ key: alias, schema, value });
         else if (placement === "envelope") envelope.push({ name: alias, schema, value });
-        else partition = Number(value);
+        else if (value !== null) partition = Number(value);
       }
       const payload = payloadOf(column(config["table.field.event.payload"]), config["table.expand.json.payload"]);
       const isEmpty = payload.value === null || (typeof payload.value === "string" && payload.value.trim() === "");
@@ -184,10 +180,19 @@ export const outbox = transformPlugin({
         if (isEmpty && config["route.tombstone.on.empty.payload"]) return { value: null };
         if (!isEnveloped) return payload;
         const parts = [{ name: "payload", ...payload }, ...envelope];
+        // An expanded payload has no schema, so its envelope cannot have one.
+        if (payload.schema === undefined) {
+          const fields = envelope.map(({ name, schema, value }) => [name, schema ? toJsonValue(schema, value, "NUMERIC") : value]);
+          return { value: { payload: payload.value, ...Object.fromEntries(fields) } };
+        }
         const schema = row.schema && schemas.of(row.schema, () => structOf(parts));
         return { schema, value: Object.fromEntries(parts.map((part) => [part.name, part.value])) };
       };
-      const by = String(column(config["route.by.field"]).value);
+      const { "route.by.field": routeColumn, "table.field.event.timestamp": timeColumn } = config;
+      const route = column(routeColumn).value;
+      if (route === null) throw new Error(`The column ${routeColumn} of the outbox is null, so the event has no topic.`);
+      const by = String(route);
+      const ownTimeMs = timeColumn === "" ? undefined : timeMsOf(column(timeColumn), timeColumn);
       return {
         ...record,
         topic: topics.replaced(by, config["route.topic.replacement"]) ?? by,
@@ -195,7 +200,7 @@ export const outbox = transformPlugin({
         key: column(config["table.field.event.key"]),
         value: value(),
         headers,
-        timestampMs: timeOf(row, config["table.field.event.timestamp"]) ?? timeOf(record.value, "ts_ms"),
+        timestampMs: ownTimeMs ?? timeMsOf(fieldAt(record.value, ["ts_ms"]) ?? { value: null }, "ts_ms"),
       };
     };
   },
@@ -214,9 +219,18 @@ function payloadOf(payload: Data, isExpanded: boolean): Data {
   }
 }
 
-function timeOf(data: Data, field: string): number | undefined {
-  const value = field === "" ? undefined : fieldAt(data, [field])?.value;
-  if (typeof value !== "number" && typeof value !== "bigint") return undefined;
-  const unit = perMs[schemaOfField(data.schema, field)?.name ?? ""] ?? 1;
-  return Math.floor(Number(value) / unit);
+/** Returns undefined for null. A number without a type has milliseconds. */
+function timeMsOf(data: Data, column: string): number | undefined {
+  const { value } = data;
+  if (value === null) return undefined;
+  const type = typeOfData(data);
+  const digits = typeof value === "string" ? 9 : type !== undefined && "digits" in type ? type.digits : 3;
+  const units = typeof value === "string" ? parseTimestamp(value, digits) : value;
+  const isCounted = typeof units === "bigint" || (typeof units === "number" && Number.isFinite(units));
+  if (isCounted) {
+    const whole = typeof units === "bigint" ? units : BigInt(Math.floor(units));
+    const timeMs = Number(whole / 10n ** BigInt(digits - 3));
+    if (Number.isSafeInteger(timeMs)) return timeMs;
+  }
+  throw new Error(`The column ${column} of the outbox has ${printUnquoted(value).slice(0, 100)}, which is not a timestamp.`);
 }

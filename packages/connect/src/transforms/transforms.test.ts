@@ -109,3 +109,10 @@ test("TimestampConverter reads a number as days if only the samsa.types header m
   const record = { ...recordOf(null), value: { schema: days, value: { day: 19_724 } } };
   assert.deepEqual(convert(record)?.value.value, { day: "2024-01-02" });
 });
+
+test("Cast to string keeps the placeholder of an unchanged list, so that sinks keep their value", () => {
+  const placeholder = "__debezium_unavailable_value";
+  const cast = chainOf({ type: "Cast", spec: "tags:string,counts:string" });
+  const unchanged = recordOf({ tags: [placeholder], counts: [...Buffer.from(placeholder)] });
+  assert.deepEqual(cast(unchanged)?.value.value, { tags: placeholder, counts: placeholder });
+});

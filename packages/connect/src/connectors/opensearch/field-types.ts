@@ -25,6 +25,8 @@ export function fieldType(name: string, { type, sourceType }: Value, value: unkn
 }
 
 function mappingOf(type: Type, value: unknown, sourceType: string | undefined): Fields | undefined {
+  // The document has the object `{ value }`.
+  if ("encoding" in type && type.encoding === "wrapper") return undefined;
   switch (type.kind) {
     case "list":
       return mappingOf(type.items, firstOf(value), sourceType);

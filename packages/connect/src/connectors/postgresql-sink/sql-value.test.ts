@@ -84,3 +84,13 @@ test("a time zone other than UTC counts as ignored in a column without one", () 
     assert(!isIgnored(`2026-01-01T10:00:00${zone}`), zone);
   assert.deepEqual([isIgnored(["10:00+02"], "_time"), isIgnored("10:00+02", "timetz")], [true, false]);
 });
+
+test("Protobuf's wrappers and Avro's binary UUIDs are written as the values of their columns", () => {
+  const wrapper = (kind: "string" | "int64"): Schema => ({ type: "struct", logical: { kind, encoding: "wrapper" } });
+  assert.equal(written({ value: "A" }, "text", wrapper("string")), '"A"');
+  assert.equal(written({}, "text", wrapper("string")), '""');
+  assert.equal(written({ value: 2n ** 60n }, "int8", wrapper("int64")), '"1152921504606846976"');
+  assert.equal(JSON.parse(written({ value: "A" }, "jsonb", wrapper("string"))), '{"value":"A"}');
+  const uuid: Schema = { type: "bytes", logical: { kind: "uuid", encoding: "bytes" } };
+  assert.equal(written(Buffer.alloc(16, 0xab), "uuid", uuid), '"abababab-abab-abab-abab-abababababab"');
+});

@@ -2,7 +2,7 @@
  * Writes values so that PostgreSQL reads them into a column's type. Rows go as JSON into jsonb_to_recordset, which
  * takes most types as text.
  */
-import { decoder, isExactNumber, isUtf8, Misfit, printJson } from "@samsa/values";
+import { decoder, isExactNumber, isUtf8, Misfit, printJson, shortestFloat32 } from "@samsa/values";
 import type { Value } from "../row-changes/row-change.ts";
 import {
   convertOrRejectRecord,
@@ -53,13 +53,22 @@ export function sqlValue(given: Omit<Value, "sourceType">, column: ColumnType, p
     case "hstore":
       return typeof value === "string" && value.startsWith("{") ? hstoreText(JSON.parse(value)) : hstoreText(value);
   }
-  const plain = scalarValue(given, column, path);
+  const plain = scalarValue(unwrapped(given, path), column, path);
   if (typeof plain !== "string") return plain;
   if (plain.includes("\0"))
     convertOrRejectRecord(new Misfit(plain, "has the character U+0000, which PostgreSQL cannot store"), path);
   if (!timeColumns.test(column.name)) return plain;
   // PostgreSQL would round nanoseconds, up to the next day.
   return dayText(plain.replace(/(?<=\.\d{6})\d+/, ""), column, path);
+}
+
+/** Protobuf's wrappers and Avro's binary UUIDs get the column of the value that they contain. */
+function unwrapped(given: Omit<Value, "sourceType">, path: string): Omit<Value, "sourceType"> {
+  const { value, type } = given;
+  if (type === undefined || !("encoding" in type)) return given;
+  if (type.encoding !== "wrapper" && !(type.kind === "uuid" && type.encoding === "bytes")) return given;
+  const decoded = convertOrRejectRecord(decoder(type)(value), path);
+  return { ...given, value: type.kind === "float32" ? shortestFloat32(Number(decoded)) : decoded };
 }
 
 function scalarValue({ value, schema, type }: Omit<Value, "sourceType">, column: ColumnType, path: string): unknown {

@@ -5,35 +5,38 @@ import { decimalAtScale, decimalOfBytes } from "../decimals.ts";
 import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "../value-changes.ts";
 import { physicalTypeOf, typeOfValues } from "./registry-types.ts";
 
-export function registryValueReader(type: AnnotatedType): ValueMapper {
-  const change = presentReaderOf(physicalTypeOf(type));
+/** `isAvro`: the form of a value tells the branch of its union. Other unions are left as they are. */
+export function registryValueReader(type: AnnotatedType, isAvro: boolean): ValueMapper {
+  const change = presentReaderOf(physicalTypeOf(type), isAvro);
   return (value) => (value === null || value === undefined ? null : change(value));
 }
 
 const same: ValueMapper = (value) => value;
 
-function presentReaderOf(type: AnnotatedType): ValueMapper {
+function presentReaderOf(type: AnnotatedType, isAvro: boolean): ValueMapper {
   switch (type.kind) {
     case "struct":
       return structMapper(
         type.fields.map(({ name, property = name, type }) => ({
           from: property,
           to: name,
-          change: registryValueReader(type),
+          change: registryValueReader(type, isAvro),
         })),
       );
     case "list":
-      return listMapper(registryValueReader(type.items));
+      return listMapper(registryValueReader(type.items, isAvro));
     case "map": {
-      const read = registryValueReader(type.values);
+      const read = registryValueReader(type.values, isAvro);
       const entriesOf = (value: unknown): (readonly [unknown, unknown])[] =>
         Array.isArray(value) ? value.map((entry) => [entry.key, entry.value]) : mapEntriesOf(value);
       return (value) => Object.fromEntries(entriesOf(value).map(([key, item]) => [printUnquoted(key), read(item)]));
     }
+    case "union":
+      return isAvro ? avroUnionReader(type) : same;
     case "decimal": {
       // The declared precision is not checked, because the text has room for all digits.
       const { scale, encoding } = type;
-      if (encoding === "message") return presentReaderOf({ kind: "numeric", encoding });
+      if (encoding === "message") return presentReaderOf({ kind: "numeric", encoding }, isAvro);
       return (value) => (encoding === "bytes" ? decimalOfBytes(toBytes(value), scale) : decimalAtScale(value, scale));
     }
     case "bytes":
@@ -50,6 +53,25 @@ function presentReaderOf(type: AnnotatedType): ValueMapper {
       return (value) => orThrow(decode(value));
     }
   }
+}
+
+function avroUnionReader({ branches, encoding }: Extract<AnnotatedType, { kind: "union" }>): ValueMapper {
+  if (encoding === "named") {
+    const readers = new Map(branches.map(({ name, property = name, type }) => [property, registryValueReader(type, true)]));
+    return (value) => Object.fromEntries(mapEntriesOf(value).map(([name, each]) => [name, (readers.get(String(name)) ?? same)(each)]));
+  }
+  const readers = new Map(branches.map(({ type }) => [formOfType(physicalTypeOf(type)), registryValueReader(type, true)]));
+  return (value) => {
+    if (typeof value !== "object") return value;
+    return (readers.get(ArrayBuffer.isView(value) ? "bytes" : Array.isArray(value) ? "list" : "object") ?? same)(value);
+  };
+}
+
+/** A union whose values do not name their branch has at most one branch of each form. */
+function formOfType(type: AnnotatedType): "bytes" | "list" | "object" | undefined {
+  if (type.kind === "list" || (type.kind === "map" && type.encoding === "entries")) return "list";
+  if (type.kind === "struct" || type.kind === "map") return "object";
+  return type.kind === "decimal" ? "bytes" : undefined;
 }
 
 const decodeFloat = decoder({ kind: "float64" });

@@ -262,3 +262,23 @@ test("invalid UTF-8 in a string of Avro or proto2 is reported, and a valid U+FFF
   assert.match(String(await lossOf("protobuf", proto2, [0, 10, 1, 0xe9])), /not valid UTF-8/);
   assert.equal(await lossOf("protobuf", proto2, [0, 10, 3, 0xef, 0xbf, 0xbd]), undefined);
 });
+
+const readWithId = async (name: string, id: number, data: readonly number[]): Promise<Data> =>
+  converterNamed(name).fromBytes("foreign", Buffer.from([0, 0, 0, 0, id, ...data]));
+
+test("decimals in the branches of an Avro union are read with their scale", async () => {
+  const price = { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 };
+  const recordOf = (name: string, type: unknown) => ({ type: "record", name, fields: [{ name: "total", type }] });
+  const bytes = [4, 4, 206];
+  const cases = [
+    [["null", "string", price], [4, ...bytes], "12.30"],
+    [["null", "string", price], [2, 2, 65], "A"],
+    [["string", recordOf("Card", price)], [2, ...bytes], { total: "12.30" }],
+    [["string", { type: "array", items: price }], [2, 2, ...bytes, 0], ["12.30"]],
+    [[recordOf("Cash", "int"), recordOf("Card", price)], [2, ...bytes], { Card: { total: "12.30" } }],
+  ] as const;
+  for (const [at, [union, data, total]] of cases.entries()) {
+    const id = registry.add(`union-${at}-value`, JSON.stringify(recordOf("Order", union)));
+    assert.deepEqual((await readWithId("avro", id, data)).value, { total });
+  }
+});

@@ -55,17 +55,17 @@ export class RegistryConverter implements Converter {
     const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);
     const isReplaced = source.schemaType !== "JSON" && lastReplacedText() !== undefined;
     const message = source.schemaType === "PROTOBUF" ? decodeIndexes(rest).indexes : undefined;
-    const create = (): Reader => readerFor(typeOfSchema(source, message), source.schemaType === "JSON");
+    const create = (): Reader => readerFor(typeOfSchema(source, message), source.schemaType);
     const read = memoize(this.#readers, `${key} ${message ?? ""}`, create)(plain);
     return isReplaced ? { ...read, loss: "the bytes of strings that are not valid UTF-8, which become U+FFFD" } : read;
   }
 }
 
-/** If Connect has no schema for a field, such as a union, that field is left as it is, and the others keep their types. */
-function readerFor(type: AnnotatedType, isOpen: boolean): Reader {
-  const [schema, change] = [schemaOfType(type), registryValueReader(type)];
+/** If Connect has no schema for a field, such as a union, the record has none, and `logical` has the types. */
+function readerFor(type: AnnotatedType, format: string | undefined): Reader {
+  const [schema, change] = [schemaOfType(type), registryValueReader(type, (format ?? "AVRO") === "AVRO")];
   const described = schema === undefined ? { schema, logical: typeOfValues(type) } : { schema };
-  const findLoss = conversionLossCheck(type, isOpen);
+  const findLoss = conversionLossCheck(type, format === "JSON");
   return (plain) => {
     const data = { ...described, value: change(plain) };
     const loss = findLoss?.(plain);

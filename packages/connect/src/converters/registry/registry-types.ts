@@ -117,6 +117,8 @@ export function typeOfValues(type: AnnotatedType): Type {
       return { kind: "list", items: typeOfValues(type.items) };
     case "map":
       return type.base ? typeOfValues(type.base) : { kind: "map", keys: type.keys, values: typeOfValues(type.values) };
+    case "union":
+      return { ...type, branches: type.branches.map((each) => ({ ...each, type: typeOfValues(each.type) })) };
     case "decimal":
       return { kind: "decimal", precision: type.precision, scale: type.scale, encoding: "text" };
     case "numeric":
