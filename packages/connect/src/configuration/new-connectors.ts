@@ -40,7 +40,9 @@ export function withCreationDefaults(config: StringMap, stored: StringMap | unde
 }
 
 const hasOutbox = (config: StringMap): boolean =>
-  (config.transforms ?? "").split(",").some((name) => findPlugin([outbox], config[`transforms.${name.trim()}.type`] ?? ""));
+  (config.transforms ?? "")
+    .split(",")
+    .some((name) => findPlugin([outbox], config[`transforms.${name.trim()}.type`] ?? ""));
 
 /** Kafka refuses a sink that reads its own dead letters (KAFKA-9985). */
 export function readsOwnDeadLetterTopic(framework: FrameworkSettings): SettingError[] {

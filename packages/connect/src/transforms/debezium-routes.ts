@@ -182,7 +182,10 @@ export const outbox = transformPlugin({
         const parts = [{ name: "payload", ...payload }, ...envelope];
         // An expanded payload has no schema, so its envelope cannot have one.
         if (payload.schema === undefined) {
-          const fields = envelope.map(({ name, schema, value }) => [name, schema ? toJsonValue(schema, value, "NUMERIC") : value]);
+          const fields = envelope.map(({ name, schema, value }) => [
+            name,
+            schema ? toJsonValue(schema, value, "NUMERIC") : value,
+          ]);
           return { value: { payload: payload.value, ...Object.fromEntries(fields) } };
         }
         const schema = row.schema && schemas.of(row.schema, () => structOf(parts));
@@ -190,7 +193,8 @@ export const outbox = transformPlugin({
       };
       const { "route.by.field": routeColumn, "table.field.event.timestamp": timeColumn } = config;
       const route = column(routeColumn).value;
-      if (route === null) throw new Error(`The column ${routeColumn} of the outbox is null, so the event has no topic.`);
+      if (route === null)
+        throw new Error(`The column ${routeColumn} of the outbox is null, so the event has no topic.`);
       const by = String(route);
       const ownTimeMs = timeColumn === "" ? undefined : timeMsOf(column(timeColumn), timeColumn);
       return {
@@ -232,5 +236,7 @@ function timeMsOf(data: Data, column: string): number | undefined {
     const timeMs = Number(whole / 10n ** BigInt(digits - 3));
     if (Number.isSafeInteger(timeMs)) return timeMs;
   }
-  throw new Error(`The column ${column} of the outbox has ${printUnquoted(value).slice(0, 100)}, which is not a timestamp.`);
+  throw new Error(
+    `The column ${column} of the outbox has ${printUnquoted(value).slice(0, 100)}, which is not a timestamp.`,
+  );
 }

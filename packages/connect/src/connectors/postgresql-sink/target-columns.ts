@@ -25,6 +25,8 @@ export interface Column extends ColumnType {
   readonly isGenerated: boolean;
   /** GENERATED ALWAYS AS IDENTITY, which UPDATE cannot set. */
   readonly isAlwaysIdentity: boolean;
+  /** NOT NULL without a default. */
+  readonly isRequired: boolean;
   readonly isKey: boolean;
   /** ON CONFLICT cannot use a deferrable key. */
   readonly isKeyDeferrable: boolean;
@@ -38,6 +40,7 @@ export async function readColumns(sql: TransactionSql, table: TableName): Promis
     `SELECT a.attname AS column, COALESCE(b.typname, t.typname) AS name, NULLIF(a.atttypmod, -1) AS length,
             format_type(a.atttypid, a.atttypmod) AS "typeText", a.attgenerated <> '' AS "isGenerated",
             a.attidentity = 'a' AS "isAlwaysIdentity", NOT COALESCE(i.indimmediate, true) AS "isKeyDeferrable",
+            a.attnotnull AND NOT a.atthasdef AND a.attidentity = '' AS "isRequired",
             COALESCE(a.attnum = ANY((i.indkey::int2[])[0:i.indnkeyatts - 1]), false) AS "isKey"
        FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid LEFT JOIN pg_type b ON b.oid = t.typbasetype
        LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary

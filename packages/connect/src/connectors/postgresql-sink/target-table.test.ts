@@ -46,7 +46,7 @@ test("the PostgreSQL sink does not warn if the record key is the primary key, or
 async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> {
   const columns = ["id", "a", "b"].map((column) => ({
     ...{ column, name: "int4", typeText: "integer", length: null },
-    ...{ isGenerated: false, isKey: column === "id" },
+    ...{ isGenerated: false, isKey: column === "id", isRequired: column === "b" },
   }));
   const statements: unknown[] = [];
   const unsafe = async (text: string, [rows = ""]: string[]) => {
@@ -71,4 +71,12 @@ test("records that omit columns have the same result in one batch as in several"
     ["INSERT", { id: 1, b: 2 }],
   ]);
   assert.deepEqual(await statementsFor(null, whole), [["INSERT", whole]]);
+});
+
+test("a record that omits a NOT NULL column is an UPDATE first, because ON CONFLICT would refuse it", async () => {
+  const row = { id: 1, a: 1 };
+  assert.deepEqual(await statementsFor(row), [
+    ["UPDATE", row],
+    ["INSERT", row],
+  ]);
 });

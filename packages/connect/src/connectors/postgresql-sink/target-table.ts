@@ -131,7 +131,8 @@ export class TargetTable {
     for (const [text, group] of Map.groupBy(rows, (row) => JSON.stringify(this.#namesIn(row)))) {
       const names = JSON.parse(text) as string[];
       const isPartial = group.some((row) => [...row.values()].some(({ value }) => this.#isPlaceholder(value)));
-      if (canUpsert && !isPartial) await statements.upsert(key, names, group);
+      const omitsRequired = [...this.#columns].some(([name, { isRequired }]) => isRequired && !names.includes(name));
+      if (canUpsert && !isPartial && !omitsRequired) await statements.upsert(key, names, group);
       else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial) {
         this.#options.report(missingValuesMessage(tableText(this.name)));
       }

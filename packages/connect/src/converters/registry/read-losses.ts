@@ -1,4 +1,4 @@
-/** Finds what `registryValueReader` leaves out of a value: properties that the schema does not name, and parts of a millisecond. */
+/** Finds what `registryValueReader` leaves out of a value: properties that the schema does not name, parts of a millisecond, and the scale of decimals in recursive types. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { fieldOf, isPlainObject } from "@samsa/values";
 import { mapEntriesOf } from "../value-changes.ts";
@@ -10,13 +10,49 @@ type FindLoss = (plain: unknown) => string | undefined;
 const nameLengthMax = 100;
 
 /** `isOpen`: values can have other properties than their type. Returns undefined if no value of the type loses anything. */
-export function conversionLossCheck(given: AnnotatedType, isOpen: boolean, path = ""): FindLoss | undefined {
+export function conversionLossCheck(type: AnnotatedType, isOpen: boolean): FindLoss | undefined {
+  return lossCheck(type, { isOpen, hasDecimals: !isOpen && hasDecimals(type) }, "");
+}
+
+interface SchemaTraits {
+  readonly isOpen: boolean;
+  /** Bytes in a part without a type may be a decimal. */
+  readonly hasDecimals: boolean;
+}
+
+function hasDecimals(type: AnnotatedType): boolean {
+  if (type.kind === "list") return hasDecimals(type.items);
+  if (type.kind === "map") return hasDecimals(type.values);
+  const fields = type.kind === "struct" ? type.fields : type.kind === "union" ? type.branches : [];
+  return type.kind === "decimal" || fields.some((field) => hasDecimals(field.type));
+}
+
+const hasBytes = (plain: unknown): boolean =>
+  ArrayBuffer.isView(plain) || (typeof plain === "object" && plain !== null && Object.values(plain).some(hasBytes));
+
+function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): FindLoss | undefined {
+  const { isOpen } = traits;
   const type = physicalTypeOf(given);
+  if (type.kind === "json" && type.encoding === "inline" && traits.hasDecimals) {
+    const loss = `the type of any decimals within ${path}, which stay bytes because its schema is recursive or too large`;
+    return (plain) => (hasBytes(plain) ? loss : undefined);
+  }
+  if (type.kind === "union" && traits.hasDecimals) {
+    const branches = type.branches.map(({ name, property = name, type }) => ({
+      property,
+      find: lossCheck(type, traits, path),
+    }));
+    const isNamed = type.encoding === "named";
+    return (plain) =>
+      firstOf(branches, ({ property, find }) =>
+        find?.(isNamed && isPlainObject(plain) ? fieldOf(plain, property) : plain),
+      );
+  }
   if (type.kind === "struct") {
     const prefix = path === "" ? "" : `${path}.`;
     const names = new Set(type.fields.map(({ name, property = name }) => property));
     const fields = type.fields.flatMap(({ name, property = name, type }) => {
-      const find = conversionLossCheck(type, isOpen, prefix + name);
+      const find = lossCheck(type, traits, prefix + name);
       return find === undefined ? [] : [{ property, find }];
     });
     if (!isOpen && fields.length === 0) return undefined;
@@ -28,12 +64,12 @@ export function conversionLossCheck(given: AnnotatedType, isOpen: boolean, path 
     };
   }
   if (type.kind === "list" || type.kind === "map") {
-    const find = conversionLossCheck(type.kind === "list" ? type.items : type.values, isOpen, path);
+    const find = lossCheck(type.kind === "list" ? type.items : type.values, traits, path);
     if (find === undefined) return undefined;
     return (plain) => {
       if (typeof plain !== "object" || plain === null) return undefined;
       if (!Array.isArray(plain)) return firstOf(mapEntriesOf(plain), ([, value]) => find(value));
-      return firstOf(plain, (item) => find(type.kind === "list" ? item : item.value));
+      return firstOf(plain, (item) => find(type.kind === "list" ? item : item?.value));
     };
   }
   if (type.encoding !== "message" || !("digits" in type)) return undefined;

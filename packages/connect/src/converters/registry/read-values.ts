@@ -57,10 +57,15 @@ function presentReaderOf(type: AnnotatedType, isAvro: boolean): ValueMapper {
 
 function avroUnionReader({ branches, encoding }: Extract<AnnotatedType, { kind: "union" }>): ValueMapper {
   if (encoding === "named") {
-    const readers = new Map(branches.map(({ name, property = name, type }) => [property, registryValueReader(type, true)]));
-    return (value) => Object.fromEntries(mapEntriesOf(value).map(([name, each]) => [name, (readers.get(String(name)) ?? same)(each)]));
+    const readers = new Map(
+      branches.map(({ name, property = name, type }) => [property, registryValueReader(type, true)]),
+    );
+    return (value) =>
+      Object.fromEntries(mapEntriesOf(value).map(([name, each]) => [name, (readers.get(String(name)) ?? same)(each)]));
   }
-  const readers = new Map(branches.map(({ type }) => [formOfType(physicalTypeOf(type)), registryValueReader(type, true)]));
+  const readers = new Map(
+    branches.map(({ type }) => [formOfType(physicalTypeOf(type)), registryValueReader(type, true)]),
+  );
   return (value) => {
     if (typeof value !== "object") return value;
     return (readers.get(ArrayBuffer.isView(value) ? "bytes" : Array.isArray(value) ? "list" : "object") ?? same)(value);

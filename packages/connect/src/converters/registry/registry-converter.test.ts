@@ -282,3 +282,14 @@ test("decimals in the branches of an Avro union are read with their scale", asyn
     assert.deepEqual((await readWithId("avro", id, data)).value, { total });
   }
 });
+
+test("decimals that stay bytes within a recursive Avro record are reported", async () => {
+  const price = { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 };
+  const fields = [
+    { name: "price", type: price },
+    { name: "parts", type: ["string", { type: "array", items: "Part" }] },
+  ];
+  const id = registry.add("parts-value", JSON.stringify({ type: "record", name: "Part", fields }));
+  assert.equal((await readWithId("avro", id, [2, 1, 2, 0])).loss, undefined);
+  assert.match(String((await readWithId("avro", id, [2, 1, 2, 2, 2, 1, 2, 0, 0])).loss), /decimals within parts/);
+});
