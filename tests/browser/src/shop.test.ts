@@ -179,6 +179,39 @@ else {
     while (await hasPushQuery());
   });
 
+  test("an INSERT runs once after a double click on Run, and while Ctrl+Enter is held", async () => {
+    const page = await openPage("/sql");
+    const editor = page.getByLabel("Statements", { exact: true });
+    const idle = () => button(page, "Stop").and(page.locator(":disabled")).waitFor();
+    await editor.fill(`
+      CREATE STREAM IF NOT EXISTS clicks (n INT) WITH (KAFKA_TOPIC = 'clicks', PARTITIONS = 1, VALUE_FORMAT = 'JSON');
+      INSERT INTO clicks VALUES (1);`);
+    // A quick statement has ended before the second click, or before the key repeats.
+    await button(page, "Run").hover();
+    for (const clickCount of [1, 2]) {
+      await page.mouse.down({ clickCount });
+      await page.mouse.up({ clickCount });
+      await idle();
+    }
+    await editor.fill("INSERT INTO clicks VALUES (2);");
+    for (const key of ["Control", "Enter", "Enter"]) {
+      await page.keyboard.down(key);
+      await idle();
+    }
+    for (const key of ["Enter", "Control"]) await page.keyboard.up(key);
+    await editor.fill("INSERT INTO clicks VALUES (3);");
+    await button(page, "Run").focus();
+    for (const key of ["Enter", "Enter"]) {
+      await page.keyboard.down(key);
+      await idle();
+    }
+    await page.keyboard.up("Enter");
+    await editor.fill("SELECT n FROM clicks;");
+    await button(page, "Run").click();
+    assert.equal(await page.getByText(/^\d+ rows\.$/).textContent(), "3 rows.");
+    await page.close();
+  });
+
   test("the table is rebuilt and ended on its page", async () => {
     const page = await openPage("/tables");
     await page.getByRole("rowheader").getByRole("link", { name: "shop.public.orders" }).click();

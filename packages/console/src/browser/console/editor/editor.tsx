@@ -20,7 +20,7 @@ interface EditorProps {
   readonly error: TextPosition | undefined;
   /** `isRequested`: by Ctrl+Space, not by typing. */
   readonly complete?: (text: string, caret: number, isRequested: boolean) => Completions;
-  /** Called on Ctrl+Enter. */
+  /** Called on Ctrl+Enter, and only once while the keys are held. */
   readonly submit?: () => void;
   readonly placeholder?: string;
   readonly ref?: RefObject<HTMLTextAreaElement | null>;
@@ -50,7 +50,7 @@ export function Editor({ label, value, change, error, complete, submit, placehol
     const count = open?.options.length ?? 0;
     if (key === "Enter" && (ctrlKey || metaKey)) {
       setOpen(undefined);
-      submit?.();
+      if (!event.repeat) submit?.();
     } else if (key === " " && ctrlKey) suggest(event.currentTarget, true);
     else if (count === 0) return;
     else if (key === "ArrowDown") setActive((active + 1) % count);

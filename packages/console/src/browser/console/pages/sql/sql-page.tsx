@@ -92,7 +92,14 @@ function Statements({ names }: { readonly names: SqlNames }) {
         submit={run}
       />
       <div className="actions">
-        <button type="button" className="button main" aria-keyshortcuts="Control+Enter" onClick={run}>
+        <button
+          type="button"
+          className="button main"
+          aria-keyshortcuts="Control+Enter"
+          // A quick INSERT has ended before the second click of a double click, or before a held key repeats.
+          onClick={({ detail }) => detail <= 1 && run()}
+          onKeyDown={(event) => event.repeat && event.key === "Enter" && event.preventDefault()}
+        >
           Run
         </button>
         <button type="button" className="button" disabled={!isRunning} onClick={stop}>
