@@ -74,9 +74,12 @@ export class Registry {
     return this.#value(subject, "PROTOBUF", schema, options);
   }
 
-  /** Reads every record by the schema that it names, whatever its format. It cannot write. */
-  value<T = unknown>(): ValueType<T> {
-    return registryValue({ schemas: this.#storeOf(""), reader: undefined }, undefined);
+  /**
+   * Reads every record by the schema that it names, whatever its format. It cannot write. With `exactNumbers`, a number
+   * in a value of a JSON Schema is a `JSON.rawJSON` object if a double would change it.
+   */
+  value<T = unknown>({ exactNumbers = false }: { readonly exactNumbers?: boolean } = {}): ValueType<T> {
+    return registryValue({ schemas: this.#storeOf(""), reader: undefined, exactNumbers }, undefined);
   }
 
   #storeOf(subject: string): SchemaStore {

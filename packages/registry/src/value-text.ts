@@ -1,11 +1,16 @@
 /** Formats values of any schema as JSON, with bytes in base64. */
+import { isExactNumber, parseLosslessJson } from "@samsa/values";
 
 export { hasSchema, readSchemaPrefix } from "./values/wire-format.ts";
 
-/** Converts NaN and numbers beyond 2^53 to strings, for programs whose JSON parsers would lose them. */
+/** Converts NaN, and numbers that a double would round, to strings, for programs whose JSON parsers would lose them. */
 export function plainValue(value: unknown): unknown {
   if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value))) return String(value);
   if (typeof value !== "object" || value === null) return value;
+  if (isExactNumber(value)) {
+    const number = parseLosslessJson(value.rawJSON);
+    return typeof number === "number" ? number : value.rawJSON;
+  }
   if (Buffer.isBuffer(value)) return value.toString("base64");
   if (Array.isArray(value)) return value.map(plainValue);
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, plainValue(each)]));

@@ -36,7 +36,7 @@ export function splitProperties(
 /** Records without a schema are returned unchanged: keys are often strings. */
 export async function registryValueType(options: RegistryOptions, logger: Logger): Promise<ValueType<DecodedValue>> {
   const { Registry, RegistryError } = await import("@samsa/registry");
-  const type = new Registry({ ...options, logger }).value();
+  const type = new Registry({ ...options, logger }).value({ exactNumbers: true });
   const logged = new Set<string>();
   return {
     isNullable: true,

@@ -1,7 +1,7 @@
 /** The codecs at the edges of their types and schemas, and the JSON that users write for them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { printJson } from "@samsa/values";
+import { parseExactJson, printJson } from "@samsa/values";
 import { parseSchema, type SchemaSource, type SchemaType } from "../schemas/index.ts";
 import { compileRe2Pattern } from "../schemas/json/index.ts";
 import { plainValue } from "../value-text.ts";
@@ -174,6 +174,8 @@ test("JSON input may use the standard JSON encodings of Avro and Protobuf, or th
     for (const text of [standard, printed])
       assert.equal(read(source, write(source, textParser(source)(`{"a":${text}}`))), `{"a":${printed}}`);
   assert.deepEqual(plainValue([Number.NaN, 2n ** 53n, hex("ff")]), ["NaN", "9007199254740992", "/w=="]);
+  const exact = parseExactJson("[12.30, 1.234567890123456789012, 9007199254740993, 1e400]");
+  assert.deepEqual(plainValue(exact), [12.3, "1.234567890123456789012", "9007199254740993", "1e400"]);
   assert.throws(() => textParser(avro(["null", inner]))('{"a":{"bb":""}}'), /the schema has no field a\.bb/);
 });
 

@@ -2,7 +2,7 @@
  * Values of JSON Schemas. Integers beyond 2^53 are bigints, because numbers would lose digits. The validator does not
  * support bigints, so it gets them rounded.
  */
-import { bufferOf, exactNumber, isMap, parseJson } from "@samsa/values";
+import { bufferOf, exactNumber, isMap, parseExactJson, parseJson } from "@samsa/values";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { type Decoder, type Encoder, isBytes } from "./codec.ts";
 import { jsonValidator } from "./json-validator.ts";
@@ -26,6 +26,8 @@ export function jsonEncoder(source: SchemaSource): Encoder {
 }
 
 const longNumber = /\d{16}/;
+
+export const exactJsonDecoder: Decoder = { decode: (bytes, start) => parseExactJson(bytes.toString("utf8", start)) };
 
 /** If `reader` is undefined, values are not validated. */
 export function jsonDecoder(reader: SchemaSource | undefined): Decoder {

@@ -6,7 +6,7 @@ import type { SchemaKey, SchemaStore } from "../client/schema-store.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder } from "./avro/avro-codec.ts";
 import type { Decoder, Encoder } from "./codec.ts";
-import { jsonDecoder } from "./json-codec.ts";
+import { exactJsonDecoder, jsonDecoder } from "./json-codec.ts";
 import { type ProtobufReader, protobufDecoders } from "./protobuf/protobuf-codec.ts";
 import { Slab } from "./slab.ts";
 import { decodeIndexes, headerName, prefixBytes, readSchemaPrefix } from "./wire-format.ts";
@@ -24,6 +24,8 @@ export interface SchemaReaders {
   readonly schemas: SchemaStore;
   /** If undefined, values are returned as they were written. */
   readonly reader: ProtobufReader | undefined;
+  /** Whether numbers in JSON stay as they were written. Only without a reader. */
+  readonly exactNumbers?: boolean;
 }
 
 /** If `writing` is undefined, the type can only deserialize. */
@@ -37,7 +39,7 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
     const { source } = reading.schemas.get(key);
     let made: Readers;
     try {
-      made = readersFor(source, reading.reader);
+      made = readersFor(source, reading);
     } catch (error) {
       throw new Error(`its schema ${key} is not the expected one: ${messageOf(error)}`, { cause: error });
     }
@@ -101,11 +103,11 @@ interface MessageReaders {
 }
 type Readers = Decoder | MessageReaders;
 
-function readersFor(source: SchemaSource, reader: ProtobufReader | undefined): Readers {
+function readersFor(source: SchemaSource, { reader, exactNumbers }: SchemaReaders): Readers {
   const expected = reader?.source.schemaType ?? source.schemaType;
   if (expected !== source.schemaType) throw new Error(`it is of the type ${source.schemaType}, not ${expected}`);
   if (source.schemaType === "AVRO") return avroDecoder(source, reader?.source);
-  if (source.schemaType === "JSON") return jsonDecoder(reader?.source);
+  if (source.schemaType === "JSON") return exactNumbers ? exactJsonDecoder : jsonDecoder(reader?.source);
   const decoderOf = protobufDecoders(source, reader);
   const known = new Map<string, Decoder>();
   return {

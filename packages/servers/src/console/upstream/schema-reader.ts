@@ -45,7 +45,7 @@ export function schemaReaders(
 }
 
 function schemaReader(options: RegistryOptions): SchemaReader {
-  const type = new Registry(options).value();
+  const type = new Registry(options).value({ exactNumbers: true });
   const api = new RegistryApi(
     createRealWorld({ logger: silentLogger }),
     silentLogger,
