@@ -1,4 +1,5 @@
 /** Keys and values that name a schema in a registry: the page shows and searches them as JSON. */
+import { KafkaError } from "@samsa/client";
 import { prepareRecord, type RawRecord, recordOriginOf } from "@samsa/client/internals";
 import type { ConsoleContext, SchemaDecodedValue, SchemaReader } from "../context.ts";
 
@@ -6,28 +7,38 @@ import type { ConsoleContext, SchemaDecodedValue, SchemaReader } from "../contex
 const timeoutMs = 2000;
 /** How long nobody waits for a registry that has not responded in time. */
 const pauseMs = 30_000;
+const searchTimeoutMs = 15_000;
 
 const lateUntilMs = new WeakMap<SchemaReader, number>();
 
-/** Resolves when the schemas of the records are known, and soon in any case. */
+/**
+ * Resolves when the schemas of the records are known, and soon in any case. A search waits longer and then rejects,
+ * because it would miss matches without them.
+ */
 export async function prepareSchemas(
   { schemas, clock }: Pick<ConsoleContext, "schemas" | "clock">,
   records: readonly RawRecord[],
+  { isSearch = false }: { readonly isSearch?: boolean } = {},
 ): Promise<void> {
   if (schemas === undefined) return;
   const types = { key: schemas, value: schemas };
   const waiting = records.flatMap((record) => prepareRecord(types, record) ?? []);
-  if (waiting.length === 0 || clock.monotonicMs() < (lateUntilMs.get(schemas) ?? 0)) return;
-  await new Promise<void>((resolve) => {
-    const timer = clock.setTimer(timeoutMs, () => {
-      lateUntilMs.set(schemas, clock.monotonicMs() + pauseMs);
-      resolve();
-    });
+  if (waiting.length === 0) return;
+  if (!isSearch && clock.monotonicMs() < (lateUntilMs.get(schemas) ?? 0)) return;
+  const isLate = await new Promise<boolean>((resolve) => {
+    const timer = clock.setTimer(isSearch ? searchTimeoutMs : timeoutMs, () => resolve(true));
     void Promise.allSettled(waiting).then(() => {
       timer.cancel();
-      resolve();
+      resolve(false);
     });
   });
+  if (!isLate) return;
+  lateUntilMs.set(schemas, clock.monotonicMs() + pauseMs);
+  if (isSearch)
+    throw new KafkaError(
+      "REQUEST_TIMED_OUT",
+      "The schema registry does not respond, so messages with a schema cannot be searched.",
+    );
 }
 
 /** Returns undefined if the part names no known schema. */

@@ -103,7 +103,7 @@ async function takeMatches(candidates: readonly Candidate[], query: Query, found
   const { context, texts, matches } = query;
   const isDecoded = texts.length > 0 || matches !== undefined;
   const named = candidates.filter(({ namesSchema }) => namesSchema).map(({ record }) => record);
-  if (context !== undefined && named.length > 0) await prepareSchemas(context, named);
+  if (context !== undefined && named.length > 0) await prepareSchemas(context, named, { isSearch: isDecoded });
   for (const { record, namesSchema } of candidates) {
     const readable = namesSchema && isDecoded ? readableRecord(record, context?.schemas) : record;
     if (!namesSchema || texts.every((text) => isInRecord(record, text) || isInRecord(readable, text)))

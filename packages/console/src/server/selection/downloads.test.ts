@@ -1,7 +1,9 @@
 /** Downloads of records from the console's server. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import type { Clock } from "@samsa/env";
 import type { FastifyInstance } from "fastify";
+import type { SchemaReader } from "../context.ts";
 import { createConsoleServer } from "../server.ts";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
 import type { ExportInput } from "./export-download.ts";
@@ -11,7 +13,7 @@ let server: FastifyInstance;
 
 before(async () => {
   running = await startConsoleNode({
-    topics: { things: 2, cells: 1, matches: 2 },
+    topics: { things: 2, cells: 1, matches: 2, typed: 1 },
     properties: { "message.max.bytes": "20000000", "replica.fetch.max.bytes": "20000000" },
   });
   server = await createConsoleServer({ context: running.context, pagesDirectory: import.meta.dirname });
@@ -71,11 +73,11 @@ test("an export distinguishes null, empty, text and binary values, and escapes s
   const from = [{ partition: 0, offset: 0 }];
   const csv = (await exported({ topic: "cells", format: "csv", from })).payload.split("\r\n");
   assert.deepEqual(csv, [
-    "partition,offset,timestamp,timestampType,key,keyEncoding,value,valueEncoding,headers",
-    '0,0,1,"create","","null","","text","[]"',
-    '0,1,2,"create","\'=1+1","text","{""id"":9007199254740993,""a"":""b""}","text","[]"',
-    '0,2,3,"create","\'\'","text","AAAAAAAAACo=","base64","[]"',
-    '0,3,4,"create","line\nbreak","text","\'+/8=","base64","[]"',
+    "partition,offset,timestamp,timestampType,key,keyEncoding,value,valueEncoding,headers,keyBase64,valueBase64",
+    '0,0,1,"create","","null","","text","[]","",""',
+    '0,1,2,"create","\'=1+1","text","{""id"":9007199254740993,""a"":""b""}","text","[]","",""',
+    '0,2,3,"create","\'\'","text","AAAAAAAAACo=","base64","[]","",""',
+    '0,3,4,"create","line\nbreak","text","\'+/8=","base64","[]","",""',
     "",
   ]);
   const until = [{ partition: 0, offset: 3 }];
@@ -112,4 +114,61 @@ test("an export contains all or the newest matches of a search, oldest first", a
   assert.deepEqual(await indexesOf({ text: '"index": 4', newest: 3 }), [47, 48, 49]);
   assert.deepEqual(await indexesOf({ newest: 2 }), [48, 49]);
   assert.equal((await exported({ topic: "matches", format: "csv", from, filter: "total >" })).statusCode, 422);
+});
+
+test("an export of records with schemas", async (context) => {
+  const producer = running.context.kafka.producer();
+  const withSchema = (byte: number) => Buffer.of(0, 0, 0, 0, 1, 0x81, 0x81, byte);
+  for (const byte of [1, 2]) await producer.send("typed", { key: withSchema(9), value: withSchema(byte) });
+  const real = running.context.clock;
+  const clock: Clock = {
+    nowMs: () => real.nowMs(),
+    defer: (callback) => real.defer(callback),
+    monotonicMs: () => real.monotonicMs(),
+    setTimer: (delayMs, ...rest) => real.setTimer(delayMs / 100, ...rest),
+  };
+  const exportWithRegistry = async (responseMs: number | undefined, query: object) => {
+    let isLoaded = false;
+    const schemas: SchemaReader = {
+      prepare: () =>
+        isLoaded
+          ? undefined
+          : new Promise<void>((resolve) => responseMs !== undefined && clock.setTimer(responseMs, resolve)).then(() => {
+              isLoaded = true;
+            }),
+      read: (bytes) => (isLoaded ? { text: `{"total":${bytes.at(-1)}}`, schema: "schema 1" } : undefined),
+      write: () => assert.fail(),
+    };
+    const own = await createConsoleServer({
+      context: { ...running.context, clock, schemas },
+      pagesDirectory: import.meta.dirname,
+    });
+    context.after(() => own.close());
+    const input = JSON.stringify({ topic: "typed", format: "jsonl", from: [{ partition: 0, offset: 0 }], ...query });
+    return own.inject({ url: `/export?${new URLSearchParams({ input })}`, headers: { host: "localhost" } });
+  };
+
+  await context.test("keeps the bytes, because a 64-bit integer can begin like a schema id", async () => {
+    const { key, keyBase64, valueBase64 } = (await exportWithRegistry(0, { limit: 1 })).json();
+    assert.equal(key, '{"total":9}');
+    assert.equal(Buffer.from(keyBase64, "base64").readBigInt64BE(), 25_264_393n);
+    assert.deepEqual(Buffer.from(valueBase64, "base64"), withSchema(1));
+  });
+
+  await context.test("has the matches of a search if the registry is slow", async () => {
+    assert.match((await exportWithRegistry(3000, { filter: "total > 1" })).payload, /^{"partition":0,"offset":1,.*\n$/);
+  });
+
+  await context.test("fails if a search needs a registry that does not respond", async () => {
+    for (const query of [{ filter: "total > 1" }, { text: "total", newest: 1 }]) {
+      const { statusCode, payload } = await exportWithRegistry(undefined, query);
+      assert.notEqual(statusCode, 200);
+      assert.match(payload, /schema registry does not respond/);
+    }
+  });
+
+  await context.test("has base64 without a search if the registry does not respond", async () => {
+    for (const query of [{ limit: 1 }, { newest: 1 }])
+      assert.equal((await exportWithRegistry(undefined, query)).json().valueEncoding, "base64");
+  });
 });

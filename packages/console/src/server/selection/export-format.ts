@@ -1,6 +1,7 @@
 /**
  * Formats records as lines of JSON or CSV. Keys and values are the JSON that their schema makes of them, text if their
  * bytes are valid text, or base64; an additional field says which. Numbers keep all their digits.
+ * What was decoded by a schema also keeps its bytes: a 64-bit integer, for example, can begin like a schema id.
  *
  * CSV: spreadsheets evaluate a cell that begins like a formula. Such cells are prefixed with an apostrophe, and so are
  * those that begin with one. Readers of the file must remove one leading apostrophe from a cell.
@@ -24,6 +25,9 @@ interface ExportedRecord {
   readonly value: string | null;
   readonly valueEncoding: Encoding;
   readonly headers: readonly { readonly name: string; readonly value: string | null; readonly encoding: Encoding }[];
+  /** Only with the encoding `schema`. */
+  readonly keyBase64?: string | undefined;
+  readonly valueBase64?: string | undefined;
 }
 
 const columns = [
@@ -36,6 +40,8 @@ const columns = [
   "value",
   "valueEncoding",
   "headers",
+  "keyBase64",
+  "valueBase64",
 ] as const satisfies readonly (keyof ExportedRecord)[];
 
 /** Bytes with other control characters are not text, but for example numbers that happen to be valid UTF-8. */
@@ -55,7 +61,7 @@ export function lineOf(format: ExportFormat, record: MergedRecord, schemas?: Sch
   const exported = exportedRecord(record, schemas);
   if (format === "jsonl") return `${JSON.stringify(exported)}\n`;
   const cells = columns.map((column) => {
-    const cell = exported[column];
+    const cell = exported[column] ?? null;
     return typeof cell === "number" ? String(cell) : quoted(typeof cell === "object" ? jsonOf(cell) : cell);
   });
   return `${cells.join(",")}\r\n`;
@@ -91,6 +97,8 @@ function exportedRecord({ partition, record }: MergedRecord, schemas: SchemaRead
       const { text, encoding } = written(header.value);
       return { name: header.key, value: text, encoding };
     }),
+    keyBase64: key.encoding === "schema" ? record.key?.toString("base64") : undefined,
+    valueBase64: value.encoding === "schema" ? record.value?.toString("base64") : undefined,
   };
 }
 
