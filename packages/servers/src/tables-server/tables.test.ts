@@ -133,7 +133,7 @@ test("other query engines can modify an Iceberg table, but cannot change which r
     const unknown = { requirements: [uuid], updates: [{ action: "add-spec" }] };
     assert.match((await request("POST", orders, unknown)).body.error.message, /does not support the update add-spec/);
     const updates = [{ action: "set-current-schema", "schema-id": 99 }];
-    assert.match((await request("POST", orders, { updates })).body.error.message, /no current (schema|snapshot)/);
+    assert.match((await request("POST", orders, { updates })).body.error.message, /no current schema/);
     assert.match(
       (await request("POST", orders, { updates: [{ action: "add-snapshot" }] })).body.error.message,
       /is incomplete/,
