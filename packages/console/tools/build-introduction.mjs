@@ -30,7 +30,7 @@ export async function buildIntroduction(outDir) {
   });
   const engine = await bundleForBrowser(join(introduction, "engine-worker.ts"), { minify: true });
   // Two megabytes of the package otherwise. The server decompresses it.
-  const params = { [constants.BROTLI_PARAM_QUALITY]: 9 };
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 10 };
   writeFileSync(join(target, "engine.js.br"), brotliCompressSync(engine.script, { params }));
   writeFileSync(join(target, "icon.svg"), readFileSync(join(browser, "look/icon.svg")));
   writeFileSync(join(outDir, "introduction.html"), page());

@@ -2,8 +2,10 @@
  * Builds the page's files. Plain JavaScript, because npm runs it by whatever Node it has when it packs a clone.
  *   node packages/console/tools/build-pages.mjs [DIRECTORY]
  */
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { brotliCompressSync } from "node:zlib";
 import react from "@vitejs/plugin-react";
 import { build } from "vite";
 import { buildIntroduction } from "./build-introduction.mjs";
@@ -32,6 +34,12 @@ export async function buildPages(outDir) {
     },
   });
   const { output } = Array.isArray(built) ? built[0] : built;
+  // Half a megabyte of the package otherwise. The server decompresses them.
+  for (const { fileName } of output.filter((part) => /^assets\/.*\.(js|css)$/.test(part.fileName))) {
+    const path = join(outDir, fileName);
+    writeFileSync(`${path}.br`, brotliCompressSync(readFileSync(path)));
+    rmSync(path);
+  }
   const ofConsole = output.flatMap((part) => (part.type === "chunk" ? part.moduleIds : []));
   const sources = [...ofConsole, ...(await buildIntroduction(outDir))];
   return sources

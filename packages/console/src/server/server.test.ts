@@ -1,11 +1,12 @@
 /** Which requests the console's server accepts and rejects, over real connections. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { brotliCompressSync } from "node:zlib";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { operations } from "./operations/index.ts";
@@ -14,6 +15,8 @@ import { createConsoleServer } from "./server.ts";
 const pagesDirectory = mkdtempSync(join(tmpdir(), "samsa-pages-"));
 writeFileSync(join(pagesDirectory, "index.html"), '<title>Samsa</title><script src="./assets/page.js"></script>');
 writeFileSync(join(pagesDirectory, "introduction.html"), '<a href="./">Samsa</a>');
+mkdirSync(join(pagesDirectory, "assets"));
+writeFileSync(join(pagesDirectory, "assets/page.js.br"), brotliCompressSync("start();"));
 after(() => rmSync(pagesDirectory, { recursive: true }));
 
 /** No cluster is running at the address: the server must reject requests before it contacts the cluster. */
@@ -66,6 +69,13 @@ test("the console accepts IP addresses and known host names, and rejects other H
   ];
   for (const host of [...foreign, "[evil]", "example.org"])
     assert.equal((await console.ask({ host })).statusCode, refused, host);
+});
+
+test("a script that is stored compressed is served decompressed, as JavaScript", async () => {
+  await using console = await serve();
+  const response = await fetch(`http://127.0.0.1:${console.port}/assets/page.js`);
+  assert.equal(response.headers.get("content-type"), "text/javascript; charset=utf-8");
+  assert.equal(await response.text(), "start();");
 });
 
 test("every view loads the console's assets, under any path prefix of a proxy", async () => {

@@ -9,6 +9,7 @@ import fastifyStatic from "@fastify/static";
 import fastifyWebsocket from "@fastify/websocket";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import { serveCluster } from "./cluster-routes.ts";
+import { serveCompressedAssets } from "./compressed-assets.ts";
 import type { ConsoleContext, SharedContext } from "./context.ts";
 import { originGuard } from "./guard.ts";
 import { engineScript } from "./offline-introduction.ts";
@@ -84,6 +85,7 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
   });
   // One route for each file, because the URL of a view may have characters that are invalid in a file name.
   await server.register(fastifyStatic, { root: pagesDirectory, wildcard: false, index: false });
+  await serveCompressedAssets(server, pagesDirectory);
   const introduction = join(pagesDirectory, "introduction.html");
   const page = join(pagesDirectory, "index.html");
   server.get("/introduction", (request, reply) => sendPage(request, reply, introduction));
