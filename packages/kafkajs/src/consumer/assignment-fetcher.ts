@@ -42,6 +42,8 @@ export class AssignmentFetcher {
   readonly #newPartitions: NewPartitions | undefined;
   readonly #positions: Positions;
   readonly #fetcher: Fetcher;
+  /** The brokers that have not responded to their last fetch. */
+  readonly #fetchingBrokers = new Set<number | undefined>();
 
   constructor(options: AssignmentFetcherOptions) {
     this.#options = options;
@@ -72,10 +74,14 @@ export class AssignmentFetcher {
         },
       },
       partitions: () => this.#fetchable(),
-      fetching(nodeId) {
+      fetching: (nodeId) => {
+        this.#fetchingBrokers.add(nodeId);
         const startedMs = Date.now();
         events.emit("FETCH_START", () => ({ nodeId }));
-        return () => events.emit("FETCH", () => ({ numberOfBatches: 0, duration: Date.now() - startedMs, nodeId }));
+        return () => {
+          this.#fetchingBrokers.delete(nodeId);
+          events.emit("FETCH", () => ({ numberOfBatches: 0, duration: Date.now() - startedMs, nodeId }));
+        };
       },
       arrived: (state) => options.arrived(assigned(state)),
       outOfRange: (state) => this.#reset(assigned(state)),
@@ -117,8 +123,14 @@ export class AssignmentFetcher {
     const brokerOf = ({ replica, topic, partition }: AssignedPartition) =>
       replica?.id ?? topics.get(topic)?.partitions[partition]?.leader;
     const busy = new Set(this.#partitions.filter(hasWork).map(brokerOf));
-    const fetchable = this.#partitions.filter((partition) => !busy.has(brokerOf(partition)));
-    for (const each of fetchable) if (!each.isPaused && each.fetchOffset !== undefined) each.followsCommits = false;
+    const fetchable = this.#partitions.filter((each) => each.pendingCommits === 0 && !busy.has(brokerOf(each)));
+    for (const partition of fetchable) {
+      const { isPaused, isEmpty, fetchOffset, resolved = fetchOffset } = partition;
+      if (isPaused || resolved === undefined) continue;
+      partition.followsCommits = false;
+      if (resolved !== fetchOffset && isEmpty && !this.#fetchingBrokers.has(brokerOf(partition)))
+        partition.seek(resolved);
+    }
     return fetchable;
   }
 

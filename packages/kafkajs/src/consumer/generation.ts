@@ -22,13 +22,18 @@ export class AssignedPartition extends PartitionState {
   committed: number | undefined;
   /** Whether the position is still the group's offset, because the partition was neither fetched nor moved. */
   followsCommits = true;
+  /** The number of the program's commits for the partition that have not ended. */
+  pendingCommits = 0;
 
   moveTo(offset: number, leaderEpoch?: number): void {
     this.seek(offset, leaderEpoch);
     this.resolved = offset;
   }
 
-  /** Handlers also call this after they have returned, so the next fetch may have to move. */
+  /**
+   * Handlers also call this after they have returned, so the position may have to move. A partition that is being
+   * fetched goes back only at its next fetch, because the handler may resolve the later records until then.
+   */
   resolve(offset: number): void {
     this.resolved = offset;
     this.followsCommits = false;
@@ -49,6 +54,8 @@ export interface GenerationOptions {
   readonly run: RunSettings;
   readonly identity: GroupIdentity;
   readonly partitions: readonly TopicPartition[];
+  /** Called when a commit has ended that may have delayed the first fetch of a partition. */
+  readonly commitEnded: () => void;
 }
 
 export class Generation {
@@ -114,21 +121,17 @@ export class Generation {
   }
 
   /** Commits the given offsets, or else the resolved ones. */
-  commit(given?: TopicOffsets[]): Promise<void> {
-    return this.#inTurn(async () => {
-      const topics = given ?? this.uncommitted();
-      if (topics.length > 0) {
-        if (given === undefined) this.hasFailedCommit = true;
-        const offsets = offsetsToCommit(topics);
-        await this.#send(offsets);
-        this.markCommitted(offsets);
-        if (given === undefined) this.hasFailedCommit = false;
-        else this.#follow(offsets);
-        const { groupId, memberId, generation: groupGenerationId } = this.identity;
-        this.#options.events.emit("COMMIT_OFFSETS", () => ({ groupId, memberId, groupGenerationId, topics }));
-      }
-      this.#committedMs = performance.now();
-    });
+  async commit(given?: TopicOffsets[]): Promise<void> {
+    const following = offsetsToCommit(given ?? [])
+      .flatMap((each) => this.partition(each) ?? [])
+      .filter(({ followsCommits }) => followsCommits);
+    for (const partition of following) partition.pendingCommits++;
+    try {
+      await this.#inTurn(() => this.#commit(given));
+    } finally {
+      for (const partition of following) partition.pendingCommits--;
+      if (following.length > 0) this.#options.commitEnded();
+    }
   }
 
   /** Moves the partition, and with `autoCommit` its committed offset. Negative offsets are treated as in kafkajs. */
@@ -164,6 +167,21 @@ export class Generation {
   /** Resolves when the commits so far have ended. */
   async settled(): Promise<void> {
     await this.#lastCommit;
+  }
+
+  async #commit(given: TopicOffsets[] | undefined): Promise<void> {
+    const topics = given ?? this.uncommitted();
+    if (topics.length > 0) {
+      if (given === undefined) this.hasFailedCommit = true;
+      const offsets = offsetsToCommit(topics);
+      await this.#send(offsets);
+      this.markCommitted(offsets);
+      if (given === undefined) this.hasFailedCommit = false;
+      else this.#follow(offsets);
+      const { groupId, memberId, generation: groupGenerationId } = this.identity;
+      this.#options.events.emit("COMMIT_OFFSETS", () => ({ groupId, memberId, groupGenerationId, topics }));
+    }
+    this.#committedMs = performance.now();
   }
 
   #follow(offsets: readonly OffsetToCommit[]): void {

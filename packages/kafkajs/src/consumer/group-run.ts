@@ -208,7 +208,8 @@ export class GroupRun {
       );
     }
     const identity = { groupId, memberId, instanceId: null, generation };
-    const current = new Generation({ ...this.#options, identity, partitions });
+    const commitEnded = () => this.#member?.fetcher.wake();
+    const current = new Generation({ ...this.#options, identity, partitions, commitEnded });
     this.#generation = current;
     const names = new Set(current.partitions.map(({ name }) => name));
     for (const name of firstPositions?.keys() ?? []) if (!names.has(name)) firstPositions?.delete(name);

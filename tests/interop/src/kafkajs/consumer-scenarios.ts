@@ -202,6 +202,56 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   })),
   {
+    title: "a late resolveOffset that goes backwards moves the next fetch, but not the one in flight",
+    async run(context) {
+      await context.fill(3);
+      const consumer = await context.consumer({ maxWaitTimeInMs: 2000 }, { events: [] });
+      const payloads: EachBatchPayload[] = [];
+      let fetches = 0;
+      consumer.on(consumer.events.FETCH_START, () => payloads.length > 0 && fetches++);
+      await consumer.run({
+        async eachBatch(payload) {
+          payloads.push(payload);
+          context.note(payload.batch.messages.map(({ offset }) => offset));
+        },
+      });
+      await until(() => fetches > 0);
+      const { resolveOffset } = payloads[0]!;
+      resolveOffset("0");
+      // This wakes the fetcher.
+      consumer.resume([{ topic: context.topic }]);
+      await context.noteOffsets();
+      resolveOffset("1");
+      await until(() => payloads.length > 1 || fetches > 3);
+      await end(context, consumer);
+    },
+  },
+  {
+    title: "after a rebalance a partition begins at the offset that a GROUP_JOIN listener commits",
+    async run(context) {
+      const { topic } = context;
+      await context.fill(4);
+      const consumer = await context.consumer({}, { events: [] });
+      await consumer.run({ eachMessage: noting(context) });
+      await context.noted(['"message","3"']);
+      let joins = 0;
+      let committing: Promise<void> | undefined;
+      consumer.on(consumer.events.GROUP_JOIN, () => {
+        if (++joins === 2) committing = consumer.commitOffsets([{ topic, partition: 0, offset: "1" }]);
+      });
+      const other = await context.consumer({}, { events: [] });
+      await other.run();
+      await until(() => joins === 1);
+      await other.disconnect();
+      await until(() => joins === 2);
+      await committing;
+      let fetches = 0;
+      consumer.on(consumer.events.FETCH, () => fetches++);
+      await until(() => fetches > 3);
+      await end(context, consumer);
+    },
+  },
+  {
     title: "a partition that is paused from the start begins at the offset that the program commits",
     async run(context) {
       const { topic, admin } = context;
