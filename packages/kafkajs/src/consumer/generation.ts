@@ -160,7 +160,9 @@ export class Generation {
   markCommitted(offsets: readonly OffsetToCommit[]): void {
     for (const each of offsets) {
       const partition = this.partition(each);
-      if (partition !== undefined) partition.committed = each.offset;
+      if (partition === undefined) continue;
+      partition.committed = each.offset;
+      if (partition.followsCommits) partition.moveTo(each.offset);
     }
   }
 
@@ -177,18 +179,10 @@ export class Generation {
       await this.#send(offsets);
       this.markCommitted(offsets);
       if (given === undefined) this.hasFailedCommit = false;
-      else this.#follow(offsets);
       const { groupId, memberId, generation: groupGenerationId } = this.identity;
       this.#options.events.emit("COMMIT_OFFSETS", () => ({ groupId, memberId, groupGenerationId, topics }));
     }
     this.#committedMs = performance.now();
-  }
-
-  #follow(offsets: readonly OffsetToCommit[]): void {
-    for (const each of offsets) {
-      const partition = this.partition(each);
-      if (partition?.followsCommits) partition.moveTo(each.offset);
-    }
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {

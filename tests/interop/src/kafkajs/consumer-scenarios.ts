@@ -251,9 +251,9 @@ export const consumerScenarios: readonly Scenario[] = [
       await end(context, consumer);
     },
   },
-  {
-    title: "a partition that is paused from the start begins at the offset that the program commits",
-    async run(context) {
+  ...["the program", "a transaction"].map((committer) => ({
+    title: `a partition that is paused from the start begins at the offset that ${committer} commits`,
+    async run(context: ScenarioContext) {
       const { topic, admin } = context;
       await context.fill(4);
       await admin.setOffsets({ groupId: topic, topic, partitions: [{ partition: 0, offset: "3" }] });
@@ -262,12 +262,18 @@ export const consumerScenarios: readonly Scenario[] = [
       consumer.pause([{ topic }]);
       await running;
       await new Promise((resolve) => consumer.on(consumer.events.HEARTBEAT, resolve));
-      await consumer.commitOffsets([{ topic, partition: 0, offset: "1" }]);
+      const offset = { partition: 0, offset: "1" };
+      if (committer === "the program") await consumer.commitOffsets([{ topic, ...offset }]);
+      else {
+        const transaction = await (await context.producer({ transactionalId: topic })).transaction();
+        await transaction.sendOffsets({ consumerGroupId: topic, topics: [{ topic, partitions: [offset] }] });
+        await transaction.commit();
+      }
       consumer.resume([{ topic }]);
       await context.noted(['"message","3"']);
       await end(context, consumer);
     },
-  },
+  })),
   {
     title: "stop in a handler commits its record, and the next run continues after it",
     isCore: true,
