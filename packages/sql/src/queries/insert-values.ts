@@ -5,6 +5,7 @@ import { bytesOfText } from "@samsa/values";
 import { coerce } from "../expressions/coerce.ts";
 import { compile } from "../expressions/compile.ts";
 import { formatOf, skippedByNull } from "../formats/format-of.ts";
+import { SchemaNotReady } from "../formats/registry/subject.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
@@ -46,8 +47,13 @@ export function recordOf(insert: InsertValues, source: Source, context: PlanCont
     if (given.has(column.name)) throw new StatementError(names[index] ?? insert, `${column.name} is specified twice.`);
     if (value !== undefined) given.set(column.name, evaluateForColumn(value, column, context, losses));
   }
-  const record = recordOfValues(given, source, insert);
-  return { ...record, misfits: [...losses, ...record.misfits] };
+  try {
+    const record = recordOfValues(given, source, insert);
+    return { ...record, misfits: [...losses, ...record.misfits] };
+  } catch (error) {
+    if (error instanceof StatementError || error instanceof SchemaNotReady) throw error;
+    throw new StatementError(insert, messageOf(error));
+  }
 }
 
 type Named = InsertValues["columns"][number];

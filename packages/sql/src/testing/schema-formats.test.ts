@@ -94,7 +94,7 @@ test("JSON_SR resolves $ref, reads an open object as a string, and rejects a row
   await executeStatements(service, "INSERT INTO s (id) VALUES (2);");
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ['[1,{"CITY":"Oslo"},"{\\"a\\":1}"]', "[2,null,null]"]);
   for (const id of ["NULL", "0"])
-    await assert.rejects(executeStatements(service, `INSERT INTO s (id) VALUES (${id});`), /id/);
+    await assert.rejects(executeStatements(service, `INSERT INTO s (id) VALUES (${id});`), /^Refusal: .*\bid\b/);
 });
 
 test("INSERT without a column writes the default of its Avro field", async (context) => {
