@@ -5,8 +5,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ConsumedRecord, float32, float64, int32, int64 } from "@samsa/client";
+import { exactNumber } from "@samsa/values";
 import { jsonFormatter, recordFormatter } from "./consume-format.ts";
 import type { ValueType } from "./consume-values.ts";
+import { SchemaValue } from "./registry-values.ts";
 
 type Record = ConsumedRecord<Buffer | null, Buffer | null>;
 
@@ -35,6 +37,12 @@ test("consume detects int32, int64 and float64 values by their bytes and prints 
     assert.equal(printed(float64.encode(number) as Buffer), String(number));
   const large = Buffer.from("0fffffffffffffff", "hex");
   assert.deepEqual([printed(large), inJson(large)], ["1152921504606846975", "1152921504606846975"]);
+});
+
+test("consume --json keeps the digits of decimals and the sign of zero in a value with a schema", () => {
+  const value = new SchemaValue([exactNumber("12345678901234567.89"), -0, 2n ** 53n], 1);
+  const line = String(jsonFormatter({ isOutputTty: false })(Object.assign(recordOf(null), { value })));
+  assert.match(line, /"value":\["12345678901234567\.89",-0\.0,"9007199254740992"\]/);
 });
 
 test("consume prints text unchanged, even if it has the length of a binary number", () => {

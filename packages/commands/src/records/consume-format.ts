@@ -118,7 +118,7 @@ export function jsonFormatter({ isOutputTty, keyType, valueType }: FormatOptions
     const headers = headerList.map((header) => ({ key: header.key, value: jsonOf(header.value, undefined) }));
     const shown = { key: jsonOf(key, keyType), value: jsonOf(value, valueType) };
     const schemas = { ...schemaIn("keySchema", key), ...schemaIn("valueSchema", value) };
-    const line = JSON.stringify({ topic, partition, offset, timestamp, ...shown, ...schemas, headers });
+    const line = printJson({ topic, partition, offset, timestamp, ...shown, ...schemas, headers });
     return `${isOutputTty ? withoutControls(line) : line}\n`;
   };
 }

@@ -60,7 +60,7 @@ test("consume decodes values by their registry schemas without losing digits", a
 });
 
 test("produce encodes JSON lines with the topic's latest schemas, and consume prints the same lines", async (context) => {
-  await using node = await startNode({ topics: { orders: 1, sales: 1 } });
+  await using node = await startNode({ topics: { orders: 1, sales: 1, prices: 1 } });
   await using registry = await openTestRegistry(new FakeSchemasTopic());
   const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
   context.after(() => server.close());
@@ -89,6 +89,9 @@ test("produce encodes JSON lines with the topic's latest schemas, and consume pr
   assert.equal((await consume("orders")).toString(), orders);
   await samsa('{"unit_price":"9007199254740993","proofs":{"a":"aGk="}}\n', "produce", "sales");
   assert.equal((await consume("sales")).toString(), 'null\t{"unitPrice":9007199254740993,"proofs":{"a":"aGk="}}\n');
+  await schemas.json("prices-value", { type: "number" });
+  await samsa("12345678901234567.89\n", "produce", "prices");
+  assert.equal((await consume("prices")).toString(), "null\t12345678901234567.89\n");
   const wrong: readonly (readonly [string, string, RegExp])[] = [
     ["orders", '{"id":1,"lines":[]}\n{"id":"1","lines":[]}', /value of line 2 does not match its schema: id is "1"/],
     ["orders", "plain", /value of line 1 does not match its schema: .* is not valid JSON/],
