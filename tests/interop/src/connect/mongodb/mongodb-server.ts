@@ -1,5 +1,5 @@
 /** A MongoDB server of the test, which can be killed and started again. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MongoClient } from "mongodb";
@@ -13,6 +13,7 @@ export class MongodbServer {
   readonly client: MongoClient;
   readonly #port: number;
   readonly #directory = mkdtempSync(join(tmpdir(), "samsa-mongodb-"));
+  readonly #backup = `${this.#directory}-backup`;
   #daemon: Daemon | undefined;
 
   private constructor(port: number) {
@@ -56,9 +57,24 @@ export class MongodbServer {
     await this.#daemon.said(/Waiting for connections/, 120_000);
   }
 
+  /** Copies the files of the stopped server. The returned function restores them. */
+  async backUp(): Promise<() => Promise<void>> {
+    const restartAfter = async (change: () => void): Promise<void> => {
+      await this.kill();
+      change();
+      await this.start();
+    };
+    await restartAfter(() => cpSync(this.#directory, this.#backup, { recursive: true }));
+    return () =>
+      restartAfter(() => {
+        rmSync(this.#directory, { recursive: true });
+        renameSync(this.#backup, this.#directory);
+      });
+  }
+
   async close(): Promise<void> {
     await this.client.close();
     await this.kill();
-    rmSync(this.#directory, { recursive: true, force: true });
+    for (const each of [this.#directory, this.#backup]) rmSync(each, { recursive: true, force: true });
   }
 }

@@ -263,6 +263,39 @@ test("missing privileges are refused with the statement that grants them", async
   await remove("own");
 });
 
+test("a restored server is FAILED if it lacks a written change, and reported if a snapshot cannot be verified", async () => {
+  const insert = (name: string, _id: number) => collection(name, "notes").insertOne({ _id });
+  const start = async (name: string): Promise<void> => {
+    await insert(name, 1);
+    await add(name, "mongodb", { url: mongo.url(name) });
+    await eventsOf(`${name}.${name}.notes`, 1);
+  };
+  const change = async (name: string): Promise<void> => {
+    await insert(name, 2);
+    await eventsOf(`${name}.${name}.notes`, 2);
+  };
+  await start("intact");
+  await change("intact");
+  await stop("intact");
+  for (const name of ["behind", "quiet"]) await mongo.client.db(name).createCollection("notes");
+  const restore = await mongo.backUp();
+  await Promise.all([start("behind"), start("quiet")]);
+  await change("behind");
+  const positions = async () => JSON.stringify(await worker.ask("GET", "/connectors/behind/offsets"));
+  const ofEvent = await positions();
+  await insert("unwatched", 1);
+  await eventuallyEquals(async () => (await positions()) === ofEvent, false);
+  await Promise.all([stop("behind"), stop("quiet")]);
+  await restore();
+  await insert("intact", 3);
+  await Promise.all(["intact", "behind", "quiet"].map(resume));
+  await eventsOf("intact.intact.notes", 3);
+  assert.equal(await statusOf(worker, "intact"), "RUNNING");
+  await statusMatches(worker, "behind", /^FAILED .* last change event, as on another or a restored server/);
+  await statusMatches(worker, "quiet", /^RUNNING .* restored from a backup/);
+  await remove("intact", "behind", "quiet");
+});
+
 test("a lost resume token and a recreated server are FAILED, and a standalone server is refused", async (context) => {
   await collection("lost", "notes").insertOne({ _id: 1 });
   await copy("lost", ["notes"]);

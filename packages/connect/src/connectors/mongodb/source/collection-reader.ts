@@ -31,8 +31,10 @@ import {
   positionOfToken,
 } from "./position.ts";
 import { type ChangeEvent, isHistoryLost, type ListedCollection, ReplicaSet } from "./replica-set.ts";
+import { RestoreCheck, unverifiedSnapshotMessage } from "./restore-check.ts";
 import {
   isCollectionCaptured,
+  isDatabaseCaptured,
   type mongoSourceSettings,
   type Namespace,
   namespaceText,
@@ -73,6 +75,7 @@ export class CollectionReader {
   readonly #records: MongoChangeRecords;
   readonly #partition: { readonly server_id: string };
   readonly #status: SourceStatus;
+  readonly #restores: RestoreCheck;
   readonly #isCaptured: (namespace: Namespace) => boolean;
   readonly #skipped: ReadonlySet<string>;
   readonly #takesSnapshots: boolean;
@@ -98,6 +101,7 @@ export class CollectionReader {
     this.#partition = { server_id: prefix };
     const isFirst = context.offsetOf(this.#partition) === undefined;
     this.#status = new SourceStatus(context, { owner: this.#partition, warn: warnOnce(context.logger), isFirst });
+    this.#restores = new RestoreCheck(this.#server, context.offsetOf(this.#partition));
     this.#isCaptured = isCollectionCaptured(config);
     this.#skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
     this.#takesSnapshots = /^initial/i.test(config["snapshot.mode"]);
@@ -105,15 +109,23 @@ export class CollectionReader {
   }
 
   async *read(): Batches {
+    const isSnapshotOnly = /_only$/i.test(this.#context.config["snapshot.mode"]);
     const listedTime = await this.#start();
+    if (!isSnapshotOnly) await this.#checkRestore();
     yield* this.#flush();
-    if (/_only$/i.test(this.#context.config["snapshot.mode"])) return yield* this.#missingSnapshots();
+    if (isSnapshotOnly) return yield* this.#missingSnapshots();
     try {
       yield* this.#follow(listedTime);
     } catch (error) {
       if (!isHistoryLost(error)) throw error;
       throw this.#lost(`The oplog no longer has the connector's position (${(error as Error).message}).`);
     }
+  }
+
+  async #checkRestore(): Promise<void> {
+    if (await this.#restores.isEventMissing(isDatabaseCaptured(this.#context.config)))
+      throw this.#lost("The oplog no longer has the connector's last change event, as on another or a restored server.");
+    if (await this.#restores.takeUnverifiedSnapshot()) this.#status.addDifference(unverifiedSnapshotMessage);
   }
 
   /** Returns a time that is not before the listing. */
@@ -209,6 +221,8 @@ export class CollectionReader {
         await this.#removed(namespace, time, type === "drop" ? "was dropped" : "was renamed");
       if (target !== undefined) yield* this.#renamedTo(target, time, uuid);
     }
+    // A rename may have caused a snapshot, which is newer than its event.
+    if (namespace !== undefined && (op !== undefined || type === "drop")) this.#restores.addEvent(namespace.db, time);
     this.#position = after;
   }
 
@@ -275,6 +289,7 @@ export class CollectionReader {
     // The truncate record is not repeated for an unfinished snapshot, so it comes first.
     yield* this.#flush();
     this.#setKnown(name, { uuid, isUnfinished: true });
+    await this.#restores.addSnapshot();
     for await (const documents of this.#server.documents(namespace)) {
       for (const each of documents) this.#pending.push(this.#records.ofSnapshot(namespace, this.#position.time, each));
       yield* this.#flush();
@@ -299,7 +314,8 @@ export class CollectionReader {
     const records = this.#pending;
     this.#pending = [];
     this.#yieldedMs = this.#context.clock.monotonicMs();
-    yield { records, partition: this.#partition, offset: offsetOfPosition(this.#driver, this.#position) };
+    const offset = { ...offsetOfPosition(this.#driver, this.#position), ...this.#restores.offset };
+    yield { records, partition: this.#partition, offset };
   }
 
   #reportSharedTopics(): void {

@@ -6,7 +6,7 @@
 import type { Document } from "mongodb";
 import { type MongoConnection, mongoErrorCodeOf } from "../connection.ts";
 import { type BsonValue, bsonFields } from "../documents/bson-to-json.ts";
-import { type OplogPosition, type OplogTime, positionOfToken } from "./position.ts";
+import { compareOplogTimes, type OplogPosition, type OplogTime, positionOfToken } from "./position.ts";
 import {
   isCollectionCaptured,
   isDatabaseCaptured,
@@ -50,6 +50,25 @@ export class ReplicaSet {
   async lastWriteTime(): Promise<OplogTime> {
     const { t, i } = (await this.#connection.client.db("admin").command({ hello: 1 })).lastWrite.opTime.ts;
     return { t, i };
+  }
+
+  /** It differs after each restart of the primary, and after a failover. */
+  async processId(): Promise<string> {
+    return String((await this.#connection.client.db("admin").command({ hello: 1 })).topologyVersion.processId);
+  }
+
+  /** A resume token would not do: the server reports a missing one only at the next event, if ever. */
+  async hasEventAt(database: string, time: OplogTime): Promise<boolean> {
+    const { Timestamp, BSON } = this.#connection.driver;
+    const stream = { startAtOperationTime: new Timestamp(time), showExpandedEvents: true };
+    const pipeline = [{ $changeStream: stream }, { $project: { _id: 1 } }];
+    const command = { aggregate: 1, pipeline, cursor: { batchSize: 0 } };
+    for await (const { documents, token } of this.#cursor(database, command, { maxTimeMS: awaitMs, batchSize: 1 })) {
+      const [first] = documents;
+      if (first !== undefined) return compareOplogTimes(positionOfToken(BSON.deserialize(first)._id).time, time) === 0;
+      if (token !== undefined && compareOplogTimes(positionOfToken(token).time, time) > 0) break;
+    }
+    return false;
   }
 
   /** Those that the settings include. */

@@ -1,0 +1,62 @@
+/**
+ * Notices a server that was restored from a backup. It accepts a position without an event even if it has never reached it.
+ *
+ * So the offset also has the time of the last change event, which a server without that change lacks. No event covers the
+ * documents of a later snapshot, so until the next event the offset names the server's process, which a restore replaces.
+ */
+import type { SourceOffset } from "../../../connector/index.ts";
+import type { OplogTime } from "./position.ts";
+import { isHistoryLost, type ReplicaSet } from "./replica-set.ts";
+
+export const unverifiedSnapshotMessage =
+  "The primary has restarted or changed, and there was no change event since the last snapshot. If it was restored from a backup, copies may differ from it: reset the offsets.";
+
+export class RestoreCheck {
+  readonly #server: ReplicaSet;
+  #event: { readonly db: string; readonly time: OplogTime } | undefined;
+  #snapshotProcess: string | undefined;
+
+  constructor(server: ReplicaSet, offset: SourceOffset | undefined) {
+    const { event_db: db, event_sec: t, event_ord: i, snapshot_process: process } = offset ?? {};
+    this.#server = server;
+    if (typeof db === "string" && typeof t === "number" && typeof i === "number") this.#event = { db, time: { t, i } };
+    if (typeof process === "string") this.#snapshotProcess = process;
+  }
+
+  /** The fields to add to the offset. */
+  get offset(): SourceOffset {
+    const event = this.#event;
+    return {
+      ...(event && { event_db: event.db, event_sec: event.time.t, event_ord: event.time.i }),
+      ...(this.#snapshotProcess === undefined ? {} : { snapshot_process: this.#snapshotProcess }),
+    };
+  }
+
+  addEvent(db: string, time: OplogTime): void {
+    this.#event = { db, time };
+    this.#snapshotProcess = undefined;
+  }
+
+  async addSnapshot(): Promise<void> {
+    this.#snapshotProcess = await this.#server.processId();
+  }
+
+  /** The user may lack the privilege for a database that is no longer captured. */
+  async isEventMissing(isCaptured: (database: string) => boolean): Promise<boolean> {
+    if (this.#event === undefined || !isCaptured(this.#event.db)) return false;
+    try {
+      return !(await this.#server.hasEventAt(this.#event.db, this.#event.time));
+    } catch (error) {
+      // The oplog begins after the event. If it still has the position, the backup was not older than the event.
+      if (isHistoryLost(error)) return false;
+      throw error;
+    }
+  }
+
+  /** Returns true only once for a snapshot. */
+  async takeUnverifiedSnapshot(): Promise<boolean> {
+    if (this.#snapshotProcess === undefined || this.#snapshotProcess === (await this.#server.processId())) return false;
+    this.#snapshotProcess = undefined;
+    return true;
+  }
+}
