@@ -39,7 +39,11 @@ export function customTransformPlugin(name: string, custom: CustomTransform): Tr
       const error = resultError(result);
       if (error !== undefined) throw new Error(`The transform ${name} ${error}`);
       // The worker notices changed keys by their identity.
-      return isDeepStrictEqual(result.key, record.key) ? { ...result, key: record.key } : result;
+      if (isDeepStrictEqual(result.key, record.key)) return { ...result, key: record.key };
+      // Sinks would take the columns of the original key instead of the new value.
+      const { columns, ...key } = result.key;
+      const isOutdated = columns === record.key.columns && !isDeepStrictEqual(key.value, record.key.value);
+      return isOutdated ? { ...result, key } : result;
     },
   };
 }

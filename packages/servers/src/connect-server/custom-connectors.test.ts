@@ -47,6 +47,15 @@ test("a package is refused if it is missing, empty, writable for connectors, or 
   await assert.rejects(load(["own", bills]), /Two connectors are called bills/);
 });
 
+test("a key that a custom transform changes loses the columns of the original, which sinks would prefer", async () => {
+  const apply = (await load([bills])).transforms[0]?.create({}, "value", () => 0);
+  const key = { value: "a@example.org", columns: { value: { EMAIL: "a@example.org" } } };
+  const record = { topic: "t", partition: 0, offset: 0, timestampMs: 0, key, value: { value: null } };
+  const hide = (given: typeof record) => Object.assign(given.key, { value: "hidden" }) && given;
+  const changed = apply?.({ ...record, headers: [{ key: "", value: hide }] });
+  assert.deepEqual([changed?.key.value, changed?.key.columns], ["hidden", undefined]);
+});
+
 test("a custom transform gets a copy, drops only with null, and cannot lose a field to the schema", async () => {
   const apply = (await load([bills])).transforms[0]?.create({}, "value", () => 0);
   const schema = { type: "struct", fields: [{ field: "price", type: "int32" }] } as const;
