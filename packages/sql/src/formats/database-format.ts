@@ -23,6 +23,15 @@ import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
 /** The column that gets the operation of Debezium's envelope. */
 export const operationColumn = "__OP";
 
+export const documentStringsMessage =
+  "The topic has MongoDB's documents as JSON strings, which SQL does not apply as rows. Write it with document.format=row in Samsa's connector, or list the column AFTER VARCHAR in a stream without ENVELOPE.";
+
+/** Whether it is the envelope of Debezium's connector for MongoDB, in which `before` and `after` are not rows. */
+export function hasDocumentStrings(plain: unknown): boolean {
+  if (!isEnvelope(plain) || !isPlainObject(plain.source) || plain.source.connector !== "mongodb") return false;
+  return plain.op !== "t" && !isPlainObject(plain.before) && !isPlainObject(plain.after);
+}
+
 /** The metadata of a record, in addition to its row. */
 export interface RecordMetadata {
   operation: Operation | undefined;
@@ -89,6 +98,7 @@ export function databaseValueReader(
       throw new Error("The value is not a change in Debezium's envelope.");
     notes.operation = plain.op;
     const data = (plain.op === "d" ? plain.before : plain.after) ?? null;
+    if (data !== null && hasDocumentStrings(plain)) throw new Error(documentStringsMessage);
     if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t") throw new Error(`The change '${plain.op}' has no row in after.`);
     if (operationAt >= 0) row[from + operationAt] = plain.op;

@@ -64,6 +64,21 @@ test("a table over Debezium's envelope gets the key, the types and the deletions
   await assert.rejects(executeStatements(service, "INSERT INTO orders (id) VALUES (5);"), /read-only/);
 });
 
+test("MongoDB's documents as JSON strings are refused or reported, with the setting that gives rows", async (context) => {
+  const service = open(context);
+  const event = { before: null, after: '{"_id": 1,"city": "Oslo"}', source: { connector: "mongodb" }, op: "c" };
+  write(service, { id: "1" }, event, null);
+  await assert.rejects(executeStatements(service, createTable), /document.format=row/);
+  await executeStatements(service, createTable.replace("WITH", "(id VARCHAR PRIMARY KEY, city VARCHAR) WITH"));
+  assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), []);
+  assert.match(JSON.stringify(service.problems), /document.format=row/);
+  const source = service.catalogue.sources.get("ORDERS");
+  assert(source !== undefined);
+  const records = [{ key: json({ id: "1" }), value: json(event) as Buffer, headers: [] }];
+  for (const envelope of ["DEBEZIUM", "UNWRAPPED"] as const)
+    assert.match(String(await columnWarnings({ ...source, envelope }, service.registry, async () => records)), /=row/);
+});
+
 test("a CDC value that does not fit its column is NULL and reported, and the rest of the change is applied", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));

@@ -1,6 +1,6 @@
 /** Names the columns of a stream or table that do not get everything that its topic has. */
 import type { Type } from "@samsa/values";
-import { operationColumn } from "../../formats/database-format.ts";
+import { documentStringsMessage, hasDocumentStrings, operationColumn } from "../../formats/database-format.ts";
 import { hasWrappedColumns } from "../../formats/format-of.ts";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { fieldsOfColumns } from "../../formats/typed/aligned-types.ts";
@@ -21,6 +21,8 @@ export async function columnWarnings(
   const hasTimes = valueFormat.name === "JSON" && columns.some(({ type }) => typeText(type).includes("TIME"));
   if (!(hasFields || hasTimes) || !hasWrappedColumns(valueFormat, columns, "value")) return [];
   const found = await new TopicTypes(topic, await recordsOf(topic), registry).of("value", valueFormat);
+  const needsRows = envelope === "DEBEZIUM" || (envelope !== undefined && source.kind === "TABLE");
+  if (needsRows && hasDocumentStrings(found?.plain)) return [documentStringsMessage];
   const type = envelope === "DEBEZIUM" ? found?.row : found?.type;
   if (type?.kind !== "struct") return [];
   const fields = fieldsOfColumns(type.fields, columns);

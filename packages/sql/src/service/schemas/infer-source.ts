@@ -5,7 +5,7 @@
 import { isPlainObject, type Type } from "@samsa/values";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { DefaultFormats } from "../../catalogue/define-source.ts";
-import { operationColumn } from "../../formats/database-format.ts";
+import { documentStringsMessage, hasDocumentStrings, operationColumn } from "../../formats/database-format.ts";
 import { isRegistryFormat } from "../../formats/format-of.ts";
 import type { FormatName } from "../../formats/row-format.ts";
 import { columnsOfFields, sqlTypeOf } from "../../formats/typed/sql-types.ts";
@@ -124,12 +124,13 @@ const fieldsOf = (type: Type | undefined) => (type?.kind === "struct" ? type.fie
 
 function valueColumns(
   { kind }: CreateSource,
-  { format, type, row }: KeyOrValueType,
+  { format, type, row, plain }: KeyOrValueType,
   { isWrapped, valueSchemaId }: SourceProperties,
   envelope: Envelope | undefined,
 ): StructField[] {
   const options = { keepsCase: valueSchemaId !== undefined, isJson: format.startsWith("JSON") };
   if (isWrapped === false) return [{ name: "ROWVAL", type: sqlTypeOf(type, options) }];
+  if (envelope === "DEBEZIUM" && hasDocumentStrings(plain)) throw new Error(documentStringsMessage);
   const fields = fieldsOf(envelope === "DEBEZIUM" ? row : type) ?? [];
   if (fields.length === 0)
     throw new Error(

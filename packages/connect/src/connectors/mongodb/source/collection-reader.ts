@@ -124,7 +124,9 @@ export class CollectionReader {
 
   async #checkRestore(): Promise<void> {
     if (await this.#restores.isEventMissing(isDatabaseCaptured(this.#context.config)))
-      throw this.#lost("The oplog no longer has the connector's last change event, as on another or a restored server.");
+      throw this.#lost(
+        "The oplog no longer has the connector's last change event, as on another or a restored server.",
+      );
     if (await this.#restores.takeUnverifiedSnapshot()) this.#status.addDifference(unverifiedSnapshotMessage);
   }
 
