@@ -3,7 +3,6 @@ import {
   decoder,
   fieldOf,
   isExactNumber,
-  isIntegerKind,
   isMap,
   isNested,
   isPlainObject,
@@ -15,6 +14,7 @@ import { lossyConversionCheck, timeTruncationCheck } from "./changed-values.ts";
 import type { Cell, ColumnType, PrimitiveType, StructColumnType } from "./column.ts";
 import { typeOfColumn } from "./column-types.ts";
 import { type DecodedValue, isUnchanged, JsonText, plainValueOf } from "./decoded-record.ts";
+import { formTest, isNumber } from "./value-forms.ts";
 
 /** A value that is not in its cell, or not all of it. */
 export class UnfitCellValue {
@@ -33,7 +33,6 @@ export class UnfitCellValue {
 export type CellConverter = (value: unknown, record: DecodedValue) => Cell | UnfitCellValue;
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
-const isNumber = (value: unknown): boolean => typeof value === "number" || isExactNumber(value);
 const asLong = decoder({ kind: "int64" });
 
 /** The type of a new column for a value of JSON. Undefined if no column can hold it. */
@@ -67,8 +66,10 @@ function wholeConverter(source: Type | undefined, column: ColumnType): CellConve
   const keepsText = column === "string";
   return (value) => {
     if (keepsText && value instanceof JsonText) return value.text;
-    if (!accepts(value)) return new UnfitCellValue(value);
-    const plain = plainValueOf(value);
+    // JSON text is not parsed for a flat column that refuses it.
+    const parsed = isNested(target) ? plainValueOf(value) : value;
+    if (accepts?.(parsed) === false) return new UnfitCellValue(value);
+    const plain = plainValueOf(parsed);
     const cell = decode(plain);
     // The original of a decimal in bytes is its text.
     if (cell instanceof Misfit)
@@ -76,21 +77,6 @@ function wholeConverter(source: Type | undefined, column: ColumnType): CellConve
     if (!isStorable(cell) || isChanged?.(plain) === true) return new UnfitCellValue(value);
     return isCut?.(plain) === true ? new UnfitCellValue(value, cell) : cell;
   };
-}
-
-/** Decoders accept every exact form, but JSON's "12" is no number here, and a number without a unit is no time. */
-function formTest(source: Type | undefined, { kind }: Type): (value: unknown) => boolean {
-  if (kind === "date" || kind.startsWith("time")) {
-    const hasUnit =
-      source !== undefined && !isNested(source) && source.encoding !== "text" && !isIntegerKind(source.kind);
-    return (value) => hasUnit || typeof value === "string";
-  }
-  if (source !== undefined) return () => true;
-  // Text is only taken for base64 if a type says so.
-  if (kind === "bytes") return () => false;
-  if (kind === "string") return (value) => typeof value === "string";
-  if (kind === "boolean") return (value) => typeof value === "boolean";
-  return isIntegerKind(kind) || kind.startsWith("float") ? isNumber : () => true;
 }
 
 /** UTF-8 has no form for half of a surrogate pair, which JSON can escape. The key of a map must not be null. */

@@ -59,3 +59,51 @@ test("a time string keeps its microseconds, and is also in kafka_unfit if it has
   assert.deepEqual(await rowsOf("list<timestamptz>", [nanos]), [{ v: [v], ...unfit([nanos]) }]);
   assert.deepEqual(await rowsOf("timestamptz(9)", nanos), [{ v }]);
 });
+
+const millis = { type: "long", logicalType: "timestamp-millis" };
+
+for (const [type, first, misfit] of [
+  ["bytes", Buffer.of(1), "text"],
+  ["long", 1, "007"],
+  ["boolean", true, "TRUE"],
+  [millis, 1, 1_700_000_000_000],
+] as const)
+  test(`the JSON value ${misfit} without a type is a misfit in a nested column, as in a flat one`, async () => {
+    const shapes = [
+      [type, (v: unknown) => v, {}],
+      [{ type: "array", items: type }, (v: unknown) => [v], { type: "array", items: {} }],
+      [{ type: "map", values: type }, (v: unknown) => ({ k: v }), {}],
+      [
+        { type: "record", name: "S", fields: [{ name: "x", type }] },
+        (x: unknown) => ({ x }),
+        { type: "object", properties: { x: {} } },
+      ],
+    ] as const;
+    for (const [nested, around, open] of shapes) {
+      const table = new MemoryTable();
+      const avro = table.encoder("AVRO", { type: "record", name: "R", fields: [{ name: "v", type: nested }] });
+      const json = table.encoder("JSON", { type: "object", properties: { v: open } });
+      await table.send({ value: avro({ v: around(first) }) });
+      await table.send(JSON.stringify({ v: around(misfit) }), { value: json({ v: around(misfit) }) });
+      const expected = unfit(around(misfit)).kafka_unfit;
+      assert.deepEqual(
+        (await table.rows()).map((row) => row.kafka_unfit),
+        [undefined, expected, expected],
+      );
+    }
+  });
+
+test("plain JSON fits a nested column if its values have the forms of the column's types", async () => {
+  const table = new MemoryTable();
+  const fields = Object.entries({ n: list("long"), t: millis, s: "string" }).map(([name, type]) => ({ name, type }));
+  const type = { type: "record", name: "S", fields };
+  const encode = table.encoder("AVRO", { type: "record", name: "R", fields: [{ name: "v", type }] });
+  await table.send({ value: encode({ v: { n: [7], t: 1000, s: "a" } }) });
+  await table.send('{"v":{"n":[7],"t":"1970-01-01T00:00:01Z","s":"a"}}', '{"v":{"n":[null],"t":null}}');
+  const [first, ...others] = await table.rows();
+  assert.deepEqual(others, [first, { v: [[null], null, null] }]);
+});
+
+test("a list of numbers without a unit is a misfit in a list of timestamps", async () => {
+  assert.deepEqual(await rowsAfterChange([{ type: "array", items: millis }, [1]], [list("long"), [5]]), [unfit([5])]);
+});

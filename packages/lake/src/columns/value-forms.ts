@@ -1,0 +1,68 @@
+/** Decoders accept every exact form, but JSON's "12" is no number in a table, and a number without a unit is no time. */
+import {
+  fieldOf,
+  isExactNumber,
+  isIntegerKind,
+  isMap,
+  isNested,
+  isPlainObject,
+  type NestedType,
+  type Type,
+} from "@samsa/values";
+import type { ValuePredicate } from "./changed-values.ts";
+
+export const isNumber: ValuePredicate = (value) => typeof value === "number" || isExactNumber(value);
+const isText: ValuePredicate = (value) => typeof value === "string";
+
+/** `declared` is undefined for a value with one of JSON's own types. Returns undefined if each form is accepted. */
+export function formTest(declared: Type | undefined, target: Type): ValuePredicate | undefined {
+  const source = declared?.kind === "json" && declared.encoding === "inline" ? undefined : declared;
+  if (isNested(target)) return nestedFormTest(source, target);
+  const { kind } = target;
+  if (kind === "date" || kind.startsWith("time")) {
+    const hasUnit =
+      source !== undefined && !isNested(source) && source.encoding !== "text" && !isIntegerKind(source.kind);
+    return hasUnit ? undefined : isText;
+  }
+  if (source !== undefined) return undefined;
+  // Text is only taken for base64 if a type says so.
+  if (kind === "bytes") return ArrayBuffer.isView;
+  if (kind === "string") return isText;
+  if (kind === "boolean") return (value) => typeof value === "boolean";
+  if (!isIntegerKind(kind) && !kind.startsWith("float")) return undefined;
+  return (value) => isNumber(value) || typeof value === "bigint";
+}
+
+/** The decoder refuses a value that is no list, map or struct at all. */
+function nestedFormTest(source: Type | undefined, target: NestedType): ValuePredicate | undefined {
+  if (source !== undefined && source.kind !== target.kind) return undefined;
+  if (target.kind === "list") {
+    const test = memberTest(source?.kind === "list" ? source.items : undefined, target.items);
+    return test && ((list) => !Array.isArray(list) || list.every(test));
+  }
+  if (target.kind === "map") {
+    const test = memberTest(source?.kind === "map" ? source.values : undefined, target.values);
+    return test && ((map) => valuesOfMap(map).every(test));
+  }
+  if (target.kind !== "struct") return undefined;
+  const sources = source?.kind === "struct" ? new Map(source.fields.map((field) => [field.name, field])) : undefined;
+  const members = target.fields.flatMap(({ name, type }) => {
+    const field = sources?.get(name);
+    const test = sources === undefined || field !== undefined ? memberTest(field?.type, type) : undefined;
+    return test ? [{ property: field?.property ?? name, test }] : [];
+  });
+  if (members.length === 0) return undefined;
+  return (struct) => !isPlainObject(struct) || members.every(({ property, test }) => test(fieldOf(struct, property)));
+}
+
+function memberTest(source: Type | undefined, target: Type): ValuePredicate | undefined {
+  const test = formTest(source, target);
+  return test && ((value) => (value ?? null) === null || test(value));
+}
+
+/** A map can also be a list of entries, as objects or as pairs. */
+function valuesOfMap(map: unknown): readonly unknown[] {
+  if (isPlainObject(map)) return Object.values(map);
+  if (isMap(map)) return [...map.values()];
+  return Array.isArray(map) ? map.map((entry) => (Array.isArray(entry) ? entry[1] : entry?.value)) : [];
+}
