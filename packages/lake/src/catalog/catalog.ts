@@ -14,6 +14,7 @@ import {
   outdatedFileProblem,
   rolledBackColumns,
 } from "../table/replaced-columns.ts";
+import { withRollbackRecorded } from "../table/rollbacks.ts";
 import { featureProblem } from "../table/supported-features.ts";
 import { currentSnapshot, isSameId, type TableMetadata } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
@@ -128,9 +129,13 @@ export class Catalog {
     if (mayRemoveRows(version.metadata, besidesMerge)) await permissions.require("DELETE", this.#tables.topicOf(table));
     if (currentSnapshot(changed) === undefined && changed.snapshots.length > 0)
       throw new LakeError("refused", "The table would have no current snapshot.");
+    const dangling = danglingReferences(changed).find((name) => !danglingReferences(version.metadata).includes(name));
+    if (dangling !== undefined)
+      throw new LakeError("refused", `The tag or branch ${dangling} would have no snapshot. It may have expired.`);
     await checkAddedFiles(versions.warehouse, changed, updates);
+    const all = withRollbackRecorded(version.metadata, updates);
     try {
-      return loaded(await versions.commit(version, { requirements, updates, nowMs }));
+      return loaded(await versions.commit(version, { requirements, updates: all, nowMs }));
     } catch (error) {
       if (error instanceof LakeError) throw error;
       // The commit may have taken effect. After other errors, engines delete the files of its snapshot.
@@ -168,6 +173,12 @@ function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[
   const problem = [featureProblem(changed), ...branchProblems(changed)].find((each) => each && !known.includes(each));
   if (problem !== undefined) throw new LakeError("refused", problem);
   return changed;
+}
+
+/** Iceberg's Java library cannot load a table with a tag or a branch whose snapshot is missing. */
+function danglingReferences({ refs, snapshots }: TableMetadata): readonly string[] {
+  const ids = new Set(snapshots.map((each) => String(each["snapshot-id"])));
+  return Object.entries(refs).flatMap(([name, { "snapshot-id": id }]) => (ids.has(String(id)) ? [] : [name]));
 }
 
 /** Rejects with `LakeError` if a new snapshot adds a file whose values could not be read. */

@@ -9,7 +9,7 @@ import { withoutMergeSnapshot } from "./merges-files.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
 
 const location = "s3://lake/orders";
-const ownList = `${fileId(createSimulation({ seed: 1 }).world("writer").random, 1_800_000_000_000)}-snap.avro`;
+const ownList = `${fileId({ "table-uuid": "u" }, createSimulation({ seed: 1 }).world("writer").random, 1_800_000_000_000)}-snap.avro`;
 const empty = newMetadata({
   uuid: "u",
   topic: "orders",

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ObjectStoreError } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
+import { printJson } from "@samsa/values";
 import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
@@ -198,4 +199,36 @@ test("an invalid catalog setting is reported by name, with the catalog's error m
   await versions.load();
   lake.catalog.fault = () => "lost answer";
   await assert.rejects(versions.load(), { name: "ObjectStoreError", problem: "unavailable" });
+});
+
+test("orphan removal leaves the files of another table in the same location, as after a rename in the catalog", async () => {
+  const lake = new Lake();
+  const versions = lake.versions();
+  const fill = async () => {
+    while (await writeSome(lake, versions, 0));
+    return lake.catalog.tables.get("orders") ?? assert.fail();
+  };
+  const renamed = await fill();
+  await versions.replace(await loaded(versions), empty);
+  const emptied = lake.catalog.tables.get("orders") ?? assert.fail();
+  lake.catalog.tables.set("orders", emptied.replace('"table-uuid":"orders"', '"table-uuid":"successor"'));
+  const tables = [renamed, await fill()];
+  for (const table of tables) {
+    lake.catalog.tables.set("orders", table);
+    assert.equal(await removeOrphans(versions.warehouse, versions, 10 * 86_400_000), 0);
+  }
+  await versions.replace(await loaded(versions), empty);
+  assert((await removeOrphans(versions.warehouse, versions, 10 * 86_400_000)) > 0);
+  lake.catalog.tables.set("orders", renamed);
+  assert.equal((await readSnapshotRows(versions.warehouse, (await loaded(versions)).metadata)).length, recordsMax);
+});
+
+test("snapshots and schemas are loaded in the order of their commits, although a catalog lists them in any order", async () => {
+  const lake = new Lake();
+  const versions = lake.versions();
+  while (await writeSome(lake, versions, 0));
+  const { metadata } = await loaded(versions);
+  const reversed = { snapshots: metadata.snapshots.toReversed(), schemas: metadata.schemas.toReversed() };
+  lake.catalog.tables.set("orders", printJson({ ...metadata, ...reversed }));
+  assert.deepEqual((await loaded(versions)).metadata, metadata);
 });

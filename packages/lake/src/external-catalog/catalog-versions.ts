@@ -45,6 +45,7 @@ const tableProperties = {
 };
 
 export class CatalogVersions implements TableVersions {
+  readonly mayShareLocation = true;
   readonly #options: CatalogVersionsOptions;
   readonly #path: string;
   #last: TableVersion | undefined;
@@ -163,7 +164,7 @@ export class CatalogVersions implements TableVersions {
         `The response of the catalog at ${this.#options.catalog.address} contains no table.`,
       );
     const location = plainLocation(metadata.location);
-    const whole = { ...withoutRows, ...metadata, location } as TableMetadata;
+    const whole = inCommitOrder({ ...withoutRows, ...metadata, location } as TableMetadata);
     const [credentials] = (loaded["storage-credentials"] ?? [])
       .filter(({ prefix }) => location.startsWith(prefix))
       .toSorted((a, b) => b.prefix.length - a.prefix.length);
@@ -180,6 +181,15 @@ export class CatalogVersions implements TableVersions {
 
 /** Members that a catalog may leave out. */
 const withoutRows = { properties: {}, snapshots: [], refs: {}, "snapshot-log": [], "metadata-log": [] };
+
+/** Iceberg does not define the order of these lists, and its Rust library writes them from hash maps. */
+function inCommitOrder(metadata: TableMetadata): TableMetadata {
+  return {
+    ...metadata,
+    snapshots: metadata.snapshots.toSorted((a, b) => a["sequence-number"] - b["sequence-number"]),
+    schemas: metadata.schemas.toSorted((a, b) => a["schema-id"] - b["schema-id"]),
+  };
+}
 
 /** Java writes `file:/data`, or only the path. */
 function plainLocation(location: string): string {

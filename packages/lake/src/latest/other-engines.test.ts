@@ -175,7 +175,7 @@ test("a merge keeps the rows that a rollback restores while it runs", async () =
   const undo = await rollback(table);
   const { warehouse } = table.store;
   const deleted = new Map([[(await filePaths(table))[0] ?? "", new Set([0])]]);
-  const deletes = [await storeDeletes({ warehouse, random }, (await table.metadata()).location, deleted, 1)];
+  const deletes = [await storeDeletes({ warehouse, random }, await table.metadata(), deleted, 1)];
   await commitFiles(table, { entries: [], deletes });
   await mergeFiles({
     ...{ warehouse, random, versions: new MetadataFileVersions(warehouse, memoryTopic) },
@@ -314,7 +314,7 @@ test("no file is deleted while the table has gc.enabled=false", async () => {
   const table = new MemoryTable();
   await table.send(record("a", 1));
   const { warehouse } = table.store;
-  await storeDeletes({ warehouse, random }, (await table.metadata()).location, new Map([["a", new Set([0])]]), 1);
+  await storeDeletes({ warehouse, random }, await table.metadata(), new Map([["a", new Set([0])]]), 1);
   for (const isEnabled of [false, true]) {
     await commit(table, [{ action: "set-properties", updates: { "gc.enabled": String(isEnabled) } }]);
     const removed = await removeOrphans(warehouse, new MetadataFileVersions(warehouse, memoryTopic), 2 * 86_400_000);

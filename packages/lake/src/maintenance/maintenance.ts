@@ -1,5 +1,6 @@
 /** Decides when the files of a table are merged, its snapshots expire, and the files that nobody needs are deleted. */
 import type { Clock, Logger, Random } from "@samsa/env";
+import { withRollbackRecorded } from "../table/rollbacks.ts";
 import type { TableVersions } from "../table/table-versions.ts";
 import type { TaskLimiter } from "../topics/task-limiter.ts";
 import { expiredSnapshots } from "./expire-snapshots.ts";
@@ -69,7 +70,8 @@ export class Maintenance {
     return exclusively(async () => {
       const version = await versions.load();
       if (version === undefined) return;
-      const updates = await expiredSnapshots(versions.warehouse, version.metadata, clock.nowMs());
+      const expired = await expiredSnapshots(versions.warehouse, version.metadata, clock.nowMs());
+      const updates = withRollbackRecorded(version.metadata, expired);
       if (updates.length > 0) await versions.commit(version, { updates, nowMs: clock.nowMs() });
     });
   }

@@ -124,7 +124,7 @@ async function writeMerged(
     }
   }
   if (rows === 0) return { moved, added: undefined };
-  const stored = await storeDataFile({ warehouse, random }, metadata.location, file.finish(), clock.nowMs());
+  const stored = await storeDataFile({ warehouse, random }, metadata, file.finish(), clock.nowMs());
   // Deletes that other engines commit meanwhile are newer, so they apply to the merged file, too.
   return { moved, added: { ...addedManifestEntry(stored), sequence_number: metadata["last-sequence-number"] } };
 }
@@ -194,7 +194,7 @@ async function replaceFiles(
   const change = await snapshotChange({ warehouse, random }, metadata, {
     operation: "replace",
     entries: [...rewritten.flatMap((each) => movedEntries(each, isGone)), ...(added === undefined ? [] : [added])],
-    deletes: needed.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata.location, needed, nowMs)],
+    deletes: needed.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata, needed, nowMs)],
     replaced,
     schema: currentSchema(metadata),
     nowMs,

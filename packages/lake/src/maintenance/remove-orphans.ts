@@ -5,7 +5,7 @@
  * Samsa's names contain the time.
  */
 import { readManifest, readManifestList } from "../files/manifest.ts";
-import { fileCreationMs } from "../table/file-names.ts";
+import { fileCreationMs, isFileOfOtherTable } from "../table/file-names.ts";
 import { createdProperty } from "../table/table-metadata.ts";
 import type { TableVersions } from "../table/table-versions.ts";
 import type { Warehouse } from "../table/warehouse.ts";
@@ -31,9 +31,10 @@ export async function removeOrphans(warehouse: Warehouse, versions: TableVersion
         needed.add(nameOf(data_file.file_path));
     }
   }
-  // A table that was renamed in its catalog keeps its location, which the next table with its name can get, too.
+  // For the files of an earlier table in this location whose names have no UUID.
   const createdMs = Number(properties[createdProperty] ?? 0);
   const isOrphan = (url: string) => {
+    if (versions.mayShareLocation && isFileOfOtherTable(version.metadata, url)) return false;
     const writtenMs = fileCreationMs(url) ?? nowMs;
     return !needed.has(nameOf(url)) && writtenMs >= createdMs && writtenMs < nowMs - youngMs;
   };

@@ -113,7 +113,7 @@ export async function widenColumns(
     }
   }
   if (unfit.size > 0) return unfit;
-  const stored = await storeDataFile({ warehouse, random }, metadata.location, file.finish(), nowMs);
+  const stored = await storeDataFile({ warehouse, random }, metadata, file.finish(), nowMs);
   const schema = { ...currentSchema(metadata), "schema-id": nextSchemaId(metadata), fields: columns };
   const change = await snapshotChange({ warehouse, random }, metadata, {
     operation: "replace",

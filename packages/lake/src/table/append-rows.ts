@@ -65,11 +65,11 @@ export async function appendRows(
   const entries: ManifestEntry[] = [];
   for (const file of files)
     entries.push(
-      addedManifestEntry(await storeDataFile({ warehouse, random }, metadata.location, file.finish(), nowMs)),
+      addedManifestEntry(await storeDataFile({ warehouse, random }, metadata, file.finish(), nowMs)),
     );
   const { deleted = new Map() } = rows;
   const deletes =
-    deleted.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata.location, deleted, nowMs)];
+    deleted.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata, deleted, nowMs)];
   const hasSnapshot = entries.length + deletes.length > 0;
   if (hasSnapshot) {
     const operation = deletes.length > 0 ? "overwrite" : "append";

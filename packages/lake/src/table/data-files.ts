@@ -3,16 +3,17 @@ import type { Random } from "@samsa/env";
 import { type DataFile, entryStatus, type ManifestEntry } from "../files/manifest.ts";
 import type { FinishedFile } from "../files/parquet-file.ts";
 import { dataFileSuffix, fileId } from "./file-names.ts";
+import type { TableMetadata } from "./table-metadata.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 /** Rejects with `ObjectStoreError`. */
 export async function storeDataFile(
   { warehouse, random }: { readonly warehouse: Warehouse; readonly random: Random },
-  location: string,
+  metadata: TableMetadata,
   { bytes, rows, metrics }: FinishedFile,
   nowMs: number,
 ): Promise<DataFile> {
-  const path = `${location}/data/${fileId(random, nowMs)}${dataFileSuffix}`;
+  const path = `${metadata.location}/data/${fileId(metadata, random, nowMs)}${dataFileSuffix}`;
   await warehouse.write(path, bytes);
   return {
     content: 0,

@@ -1,5 +1,6 @@
 /** A rollback removes rows, but leaves the offsets behind them. The table reports that until it is rebuilt. */
 import { ancestorUpTo, currentSnapshot, type TableMetadata } from "./table-metadata.ts";
+import { applyUpdates, type MetadataUpdate } from "./updates.ts";
 
 /** The sequence number of the last snapshot that applied records. */
 const appendedProperty = "samsa.appended.sequence.number";
@@ -20,6 +21,16 @@ export function rollbackProperties(metadata: TableMetadata): Record<string, stri
     [appendedProperty]: String(metadata["last-sequence-number"] + 1),
     ...(isRolledBack(metadata) && { [rolledBackProperty]: "true" }),
   };
+}
+
+/** Returns the updates, with one that records a rollback if they remove the snapshots that show it. */
+export function withRollbackRecorded(
+  metadata: TableMetadata,
+  updates: readonly MetadataUpdate[],
+): readonly MetadataUpdate[] {
+  const removals = updates.filter(({ action }) => action === "remove-snapshots");
+  if (!isRolledBack(metadata) || isRolledBack(applyUpdates(metadata, removals, 0))) return updates;
+  return [...updates, { action: "set-properties", updates: { [rolledBackProperty]: "true" } }];
 }
 
 export function rollbackWarning(metadata: TableMetadata): string | undefined {

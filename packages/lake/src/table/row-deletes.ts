@@ -4,6 +4,7 @@ import type { DataFile, ManifestEntry } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
 import { readParquet } from "../files/read-parquet.ts";
 import { addedManifestEntry, storeDataFile } from "./data-files.ts";
+import type { TableMetadata } from "./table-metadata.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 /** The positions of deleted rows, by the paths of their data files. */
@@ -36,7 +37,7 @@ export async function readDeletes(
 /** Writes a file that deletes these rows, and returns its entry. Rejects with `ObjectStoreError`. */
 export async function storeDeletes(
   access: { readonly warehouse: Warehouse; readonly random: Random },
-  location: string,
+  metadata: TableMetadata,
   deleted: DeletedRows,
   nowMs: number,
 ): Promise<ManifestEntry> {
@@ -51,6 +52,6 @@ export async function storeDeletes(
     }
   }
   file.add([paths, rows]);
-  const stored = await storeDataFile(access, location, file.finish(), nowMs);
+  const stored = await storeDataFile(access, metadata, file.finish(), nowMs);
   return addedManifestEntry({ ...stored, content: positionDeletes });
 }

@@ -50,12 +50,12 @@ export async function snapshotChange(
   const added: ManifestFile[] = [];
   for (const [content, files] of [entries, deletes].entries()) {
     if (files.length === 0) continue;
-    const path = `${folder}/${fileId(random, nowMs)}-m${content}.avro`;
+    const path = `${folder}/${fileId(metadata, random, nowMs)}-m${content}.avro`;
     const bytes = await writeManifest(files, { schema: printJson(schema), schemaId: schema["schema-id"], content });
     await warehouse.write(path, bytes);
     added.push(manifestOf(files, { path, length: bytes.length, content, id, sequenceNumber }));
   }
-  const list = `${folder}/${fileId(random, nowMs)}-snap.avro`;
+  const list = `${folder}/${fileId(metadata, random, nowMs)}-snap.avro`;
   const manifests = [...added, ...earlier.filter(({ manifest_path }) => !replaced.has(manifest_path))];
   await warehouse.write(list, await writeManifestList(manifests, { id, parentId, sequenceNumber }));
   const snapshot = {

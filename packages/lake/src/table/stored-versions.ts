@@ -25,6 +25,7 @@ const versionsMs = 2 * 3_600_000;
 export class MetadataFileVersions implements TableVersions {
   readonly warehouse: Warehouse;
   readonly location: string;
+  readonly mayShareLocation = false;
   /** Versions never change. */
   #last: TableVersion | undefined;
 

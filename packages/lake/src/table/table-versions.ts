@@ -23,6 +23,8 @@ export interface TableVersions {
   readonly last: TableVersion | undefined;
   /** Where the table is or will be; for a catalog that chooses the location, its own address until the table exists. */
   readonly location: string;
+  /** A table that is renamed in its catalog keeps its location, which the next table with its name can get, too. */
+  readonly mayShareLocation: boolean;
   /** The files of the table. Throws if a catalog chooses their location and no version was loaded. */
   readonly warehouse: Warehouse;
   /** Rejects if tables cannot be created here. */

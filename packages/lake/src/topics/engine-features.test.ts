@@ -24,6 +24,7 @@ import {
   schemaChange,
 } from "../testing/other-engine.ts";
 import { tableWarningsOf } from "./commit-warnings.ts";
+import { TableWriter } from "./table-writer.ts";
 
 const { random } = engineWorld;
 /** The id of the first column for a field. */
@@ -252,10 +253,10 @@ test("orphan removal leaves the files from before the table's creation, and thos
   const table = await tableWithRow();
   const { warehouse } = table.store;
   for (const ms of [99, 100])
-    await storeDeletes({ warehouse, random }, (await table.metadata()).location, new Map([["a", new Set([0])]]), ms);
+    await storeDeletes({ warehouse, random }, await table.metadata(), new Map([["a", new Set([0])]]), ms);
   const { data_file: file } = await storeDeletes(
     { warehouse, random },
-    (await table.metadata()).location,
+    await table.metadata(),
     new Map([["a", new Set([0])]]),
     101,
   );
@@ -274,4 +275,37 @@ test("a latest-row table of an earlier release reports a redefined key and a tru
   assert.equal(await warnings(table), "");
   await table.send({ key: '{"id":1,"shop":1}', value }, '{"op":"t","source":{},"before":null,"after":null}');
   assert.match(await warnings(table), /was truncated.*key has changed from \(id\) to \(id, shop\)/s);
+});
+
+test("the warning of a rollback remains after an engine has merged files and expired the earlier snapshots", async () => {
+  const table = await tableWithRow();
+  const back = await rollback(table);
+  await table.send('{"n":2}');
+  await commitInCatalog(table, back);
+  const ids = (await table.metadata()).snapshots.map((each) => each["snapshot-id"]);
+  await commitFiles(table, { entries: [] });
+  await commitInCatalog(table, [{ action: "remove-snapshots", "snapshot-ids": ids }]);
+  assert.match(await warnings(table), /rolled the table back/);
+});
+
+test("the catalog refuses a branch or a tag without its snapshot", async () => {
+  const table = await tableWithRow();
+  const [audit, { "snapshot-id": id }] = [await branch(table), await snapshotOf(table)];
+  const expiry = { action: "remove-snapshots", "snapshot-ids": [id] } as const;
+  await table.send('{"n":2}');
+  await commitInCatalog(table, audit);
+  await assert.rejects(commitInCatalog(table, [expiry]), /audit would have no snapshot/);
+  await commitInCatalog(table, [expiry, { action: "remove-snapshot-ref", "ref-name": "audit" }]);
+  await assert.rejects(commitInCatalog(table, audit), /audit would have no snapshot/);
+});
+
+test("a rebuild keeps gc.enabled and history.expire.*, and no other property of an engine", async () => {
+  const table = await tableWithRow();
+  const kept = { "gc.enabled": "false", "history.expire.min-snapshots-to-keep": "500" };
+  await commitInCatalog(table, [{ action: "set-properties", updates: { ...kept, comment: "old" } }]);
+  const versions = new MetadataFileVersions(table.store.warehouse, memoryTopic);
+  const options = { topic: memoryTopic, topicId: "1", kafka: { cluster: { world: engineWorld } }, versions, random };
+  await new TableWriter({ ...options, committed: () => {} } as never).replace({ upgrade: false });
+  const properties = Object.entries((await table.metadata()).properties);
+  assert.deepEqual(Object.fromEntries(properties.filter(([name]) => !name.startsWith("samsa."))), kept);
 });

@@ -57,6 +57,9 @@ const conflictsMax = 20;
 /** A broker responds without records while it waits for remote storage. */
 const emptyReads = { max: 20, pauseMs: 250 };
 
+/** They outlast a rebuild, because other tables may still need the old files. */
+const retentionProperty = /^(?:gc\.enabled$|history\.expire\.)/;
+
 /** One run of `catchUp`. */
 interface Run {
   /** What the table must reach; undefined if it must be requested again. */
@@ -152,7 +155,9 @@ export class TableWriter {
       this.#appender.reset();
       const version = (await this.versions.load()) ?? (await this.#create());
       const keepsMapping = !upgrade && topicOf(version.metadata)?.topicId === this.#options.topicId;
-      await this.versions.replace(version, this.#empty(keepsMapping ? typeMappingVersionOf(version.metadata) : 2));
+      const empty = this.#empty(keepsMapping ? typeMappingVersionOf(version.metadata) : 2);
+      const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
+      await this.versions.replace(version, { ...empty, properties: { ...Object.fromEntries(kept), ...empty.properties } });
       // Retention waits again for the records that the old table had.
       this.#options.committed(new Map());
     });
