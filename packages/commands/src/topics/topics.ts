@@ -217,6 +217,9 @@ async function alter(
   );
 }
 
+const resumeWarning =
+  "Compaction no longer waits for the table. If a compacted topic gets this table again, rebuild it: otherwise it can lack records and keep deleted keys.";
+
 /** Changes whether the topics are tables. */
 async function alterTables(
   terminal: Terminal,
@@ -232,7 +235,11 @@ async function alterTables(
   if (options.table === true) for (const { name } of altered) await addTable(terminal, admin, name, options);
   else
     print(terminal, options, outcomes, () =>
-      altered.map(({ name }) => `Topic ${name} is no longer written to a table. The table's files remain.\n`).join(""),
+      altered
+        .map(
+          ({ name }) => `Topic ${name} is no longer written to a table. The table's files remain.\n${resumeWarning}\n`,
+        )
+        .join(""),
     );
 }
 

@@ -64,12 +64,9 @@ export async function appendRows(
   else if (known !== current) updates.push({ action: "set-current-schema", "schema-id": known["schema-id"] });
   const entries: ManifestEntry[] = [];
   for (const file of files)
-    entries.push(
-      addedManifestEntry(await storeDataFile({ warehouse, random }, metadata, file.finish(), nowMs)),
-    );
+    entries.push(addedManifestEntry(await storeDataFile({ warehouse, random }, metadata, file.finish(), nowMs)));
   const { deleted = new Map() } = rows;
-  const deletes =
-    deleted.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata, deleted, nowMs)];
+  const deletes = deleted.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata, deleted, nowMs)];
   const hasSnapshot = entries.length + deletes.length > 0;
   if (hasSnapshot) {
     const operation = deletes.length > 0 ? "overwrite" : "append";

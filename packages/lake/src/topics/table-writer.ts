@@ -157,7 +157,10 @@ export class TableWriter {
       const keepsMapping = !upgrade && topicOf(version.metadata)?.topicId === this.#options.topicId;
       const empty = this.#empty(keepsMapping ? typeMappingVersionOf(version.metadata) : 2);
       const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
-      await this.versions.replace(version, { ...empty, properties: { ...Object.fromEntries(kept), ...empty.properties } });
+      await this.versions.replace(version, {
+        ...empty,
+        properties: { ...Object.fromEntries(kept), ...empty.properties },
+      });
       // Retention waits again for the records that the old table had.
       this.#options.committed(new Map());
     });
