@@ -103,3 +103,21 @@ test("an expired certificate and a failed server are critical, and a console wit
     ],
   );
 });
+
+test("a node that does not respond must wait like one that does, until it is fenced", () => {
+  assert.equal(verdict(withPartition([4, 2, 3], [4, 2], 2, 4), 4), "wait below-min-insync-replicas");
+});
+
+test("the advice for a low disk names what the retention keeps of larger partitions on other nodes", () => {
+  const directory = (partition: number, sizeInBytes: number) => {
+    const replicas = [{ topic: "t", partition, sizeInBytes, offsetLag: 0, isFuture: false }];
+    return [{ path: "/data", totalBytes: 2 ** 40, usableBytes: partition * 2 ** 39, replicas }];
+  };
+  const logDirectories = new Map([
+    [1, directory(0, 2 * 2 ** 30)],
+    [2, directory(1, 100 * 2 ** 30)],
+  ]);
+  const configs = new Map(Object.entries({ "cleanup.policy": "delete", "segment.bytes": "1048576" }));
+  const [low] = checkHealth(stateWith({ logDirectories, topicConfigs: new Map([["t", configs]]) }));
+  assert.match(low?.advice ?? "", /newest 1(\.0)? GiB of each partition, of which the largest has 100(\.0)? GiB/);
+});

@@ -69,7 +69,7 @@ function lowDisk(state: ClusterState, id: number, disk: DiskHealth, replicas: Re
 }
 
 /** Retention only deletes whole segments, and nothing of compacted topics. */
-function freeingSpace({ topicConfigs }: ClusterState, replicas: Replicas): Pick<Finding, "advice" | "command"> {
+function freeingSpace({ topicConfigs, logDirectories }: ClusterState, replicas: Replicas): Pick<Finding, "advice" | "command"> {
   const general = "Enlarge the disk, add a node, or delete topics";
   const [largest] = Array.from(
     Map.groupBy(replicas, ({ topic }) => topic),
@@ -87,7 +87,13 @@ function freeingSpace({ topicConfigs }: ClusterState, replicas: Replicas): Pick<
     return { advice: `${general}. This lists the largest replicas:`, command: "samsa log-dirs describe" };
   const { topic, bytes, keptBytes, configs } = largest;
   const isTiered = configs?.get("remote.storage.enable") === "true";
-  const effect = isTiered ? "keeps its older half only in remote storage" : "deletes its older half for good";
+  // The setting also applies to the partitions on other nodes, which may be much larger.
+  const bytesMax = [...logDirectories.values()]
+    .flat()
+    .flatMap((directory) => directory.replicas ?? [])
+    .reduce((max, each) => (each.topic === topic ? Math.max(max, each.sizeInBytes) : max), 0);
+  const kept = `keeps the newest ${readableSize(keptBytes)} of each partition, of which the largest has ${readableSize(bytesMax)}`;
+  const effect = `${kept}, and ${isTiered ? "leaves the rest only in remote storage" : "deletes the rest for good"}`;
   return {
     advice: `${general}. Or shorten the retention of ${topic}, which has ${readableSize(bytes)} here. This ${effect}:`,
     command: `samsa configs alter --topic=${topic} ${isTiered ? "local." : ""}retention.bytes=${keptBytes}`,

@@ -58,7 +58,9 @@ const consequences = {
 } as const;
 
 function partitionObstacles(state: ReplicationState, nodeIds: readonly number[]): NodeStopObstacle[] {
-  const down = downBrokerIds(state);
+  // A node that only this client cannot reach may still serve the others.
+  const isFenced = (id: number) => state.brokers.some((broker) => broker.id === id && broker.status === "fenced");
+  const down = downBrokerIds(state).filter((id) => !nodeIds.includes(id) || isFenced(id));
   const affected = state.partitions.flatMap((partition) => {
     const inSync = liveInSyncReplicas(partition, down);
     const remaining = inSync.filter((id) => !nodeIds.includes(id));
