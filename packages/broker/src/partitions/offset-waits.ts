@@ -15,6 +15,8 @@ export interface OffsetWait {
   readonly offset: number;
   /** Undefined once the caller was notified or forgotten. */
   done: OffsetWaitCallback | undefined;
+  /** `release` ends this wait. */
+  isReleasable?: boolean;
 }
 
 export class OffsetWaits {
@@ -46,6 +48,14 @@ export class OffsetWaits {
     let count = 0;
     while (count < this.#waits.length && (this.#waits[count] as OffsetWait).offset <= offset) count++;
     if (count > 0) notify(this.#waits.splice(0, count), errorCode.NONE);
+  }
+
+  /** Notifies the callers of releasable waits, as if their offsets were reached. */
+  release(): void {
+    const released = this.#waits.filter(({ isReleasable }) => isReleasable);
+    if (released.length === 0) return;
+    for (const wait of this.#waits.splice(0)) if (!wait.isReleasable) this.#waits.push(wait);
+    notify(released, errorCode.NONE);
   }
 
   /** Notifies everyone with an error, because nobody here will know any more whether their offsets are reached. */

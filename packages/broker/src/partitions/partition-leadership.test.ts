@@ -244,3 +244,13 @@ test("a replica that has stopped fetching does not join the ISR, whatever its of
   scenario.leadership.becomeIdle(2, session);
   assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100, 100)), [1, 2]);
 });
+
+test("during a reassignment, a replica joins the ISR only when the in-sync followers have its records too", () => {
+  const scenario = new Scenario({ replicas: [2, 3, 1], isr: [1, 2], addingReplicas: [3], removingReplicas: [1] });
+  scenario.logEndOffset = 200;
+  scenario.fetch(2, 150);
+  scenario.fetch(3, 200);
+  assert.strictEqual(scenario.leadership.expandInSyncSet(100, 200), undefined);
+  scenario.fetch(2, 200);
+  assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100, 200)), [1, 2, 3]);
+});

@@ -250,10 +250,8 @@ export class PartitionLeadership {
     const context = this.#context;
     const sinceMs = context.nowMs() - context.lagTimeMaxMs;
     const isThere = (each: Follower) => each.endOffset >= enough && each.lastSeenMs >= sinceMs;
-    const mayLead = ({ endOffset, joinOffset }: Follower) =>
-      !this.#isReassigning || (joinOffset !== undefined && endOffset >= joinOffset);
     const isDue = (each: Follower) =>
-      isThere(each) && mayLead(each) && !this.isInSync(each.id) && this.#isEligible(each);
+      isThere(each) && this.#mayCompleteReassignment(each) && !this.isInSync(each.id) && this.#isEligible(each);
     const follower = this.#followers.find(isDue);
     if (follower === undefined) return undefined;
     // If the controller refuses this one, the others have their turn first.
@@ -270,6 +268,15 @@ export class PartitionLeadership {
       const isJoining = !this.isInSync(each.id) && this.#isCaughtUp(each, logEndOffset) && this.#isEligible(each);
       each.joinOffset = isJoining ? (each.joinOffset ?? logEndOffset) : undefined;
     }
+  }
+
+  /** The next leader may also be a follower that is in sync already. */
+  #mayCompleteReassignment(joining: Follower): boolean {
+    if (!this.#isReassigning) return true;
+    const { joinOffset = Number.POSITIVE_INFINITY } = joining;
+    return this.#followers.every(
+      (each) => each.endOffset >= joinOffset || (each !== joining && !this.isInSync(each.id)),
+    );
   }
 
   /** Requests to remove the replicas that have been behind for too long. */

@@ -335,6 +335,16 @@ export class Partition {
     return this.#commitWaits.add(endOffset, done);
   }
 
+  /**
+   * Like `whenCommitted`, for `acks=1` while the leader moves. Below `min.insync.replicas` nothing is committed, so
+   * the wait also ends with 0 unless a follower is about to take over.
+   */
+  whenSafeFromMove(endOffset: number, done: OffsetWaitCallback): OffsetWait {
+    const wait = this.whenCommitted(endOffset, done);
+    wait.isReleasable = true;
+    return wait;
+  }
+
   /** Like `whenCommitted`, for the log start offset of all live replicas. */
   whenAllBeginAt(startOffset: number, done: OffsetWaitCallback): OffsetWait {
     const late = this.#lateWait(startOffset, this.lowWatermark, done);
@@ -551,6 +561,7 @@ export class Partition {
 
   #expandInSyncSet(): void {
     this.#alter(this.#leadership?.expandInSyncSet(this.log.highWatermark, this.log.logEndOffset));
+    if (this.underMinInSyncReplicas && !this.isHandingOver) this.#commitWaits?.release();
   }
 
   #alter(change: IsrChange | undefined): void {

@@ -120,8 +120,10 @@ export class FollowerPartition {
     else this.#pause(error);
     const isCopied = error === errorCode.NONE && this.recordsBehind === 0 && log.logEndOffset > this.#flushedOffset;
     // Once is not enough, because the leader's log can go far beyond its high watermark.
-    if (isCopied && this.partition.isBeingAdded && !this.partition.isInSync(this.#options.nodeId))
-      this.#takeTime(() => this.#flushCopy());
+    if (!isCopied || !this.partition.isBeingAdded || this.partition.isInSync(this.#options.nodeId)) return;
+    // Only the first flush is long. Missing a fetch for each later one would keep the replica behind a busy leader.
+    if (this.#flushedOffset === 0) this.#takeTime(() => this.#flushCopy());
+    else await this.#flushCopy();
   }
 
   /**

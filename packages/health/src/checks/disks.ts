@@ -69,7 +69,10 @@ function lowDisk(state: ClusterState, id: number, disk: DiskHealth, replicas: Re
 }
 
 /** Retention only deletes whole segments, and nothing of compacted topics. */
-function freeingSpace({ topicConfigs, logDirectories }: ClusterState, replicas: Replicas): Pick<Finding, "advice" | "command"> {
+function freeingSpace(
+  { topicConfigs, logDirectories }: ClusterState,
+  replicas: Replicas,
+): Pick<Finding, "advice" | "command"> {
   const general = "Enlarge the disk, add a node, or delete topics";
   const [largest] = Array.from(
     Map.groupBy(replicas, ({ topic }) => topic),

@@ -25,16 +25,20 @@ export class DelayedProduce {
     this.#timer = clock.setTimer(Math.max(0, timeoutMs), () => this.#timeUp());
   }
 
-  add(partition: Partition, endOffset: number, done: (error: number) => void): void {
+  /** `isOnlyForMove`: the records have `acks=1`, and wait only because the leader moves. */
+  add(partition: Partition, endOffset: number, done: (error: number) => void, isOnlyForMove = false): void {
     if (this.#isTimeUp) {
       this.#clock.defer(() => done(errorCode.REQUEST_TIMED_OUT));
       return;
     }
-    const wait = partition.whenCommitted(endOffset, (error) => {
+    const ended = (error: number): void => {
       this.#awaited.delete(awaited);
-      const isTooFew = error === errorCode.NONE && partition.wasUnderMinInSyncReplicas;
+      const isTooFew = error === errorCode.NONE && !isOnlyForMove && partition.wasUnderMinInSyncReplicas;
       done(isTooFew ? errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : error);
-    });
+    };
+    const wait = isOnlyForMove
+      ? partition.whenSafeFromMove(endOffset, ended)
+      : partition.whenCommitted(endOffset, ended);
     const awaited: Awaited = { partition, wait, done };
     this.#awaited.add(awaited);
   }

@@ -163,11 +163,13 @@ class ProduceOperation {
     this.#pending++;
     const { frame, version } = this.#exchange;
     const transactionVersion = transactionVersionOf(version);
-    const needsCommit = this.#needsCommit(partition) || this.#wouldLoseRecords(partition);
+    const needsCommit = this.#needsCommit(partition);
+    const wasMoving = this.#wouldLoseRecords(partition);
     partition.append({ records: data.records, owner: frame, origin: "client", transactionVersion }, (result) => {
       outcome.partitions[at] = { partition, result };
-      // A move may have advanced during the append.
-      const isWaitedFor = (needsCommit || this.#wouldLoseRecords(partition)) && result.error === errorCode.NONE;
+      // A move may have advanced during the append, or ended this leadership.
+      const needsWait = needsCommit || (wasMoving && !partition.isLeader) || this.#wouldLoseRecords(partition);
+      const isWaitedFor = needsWait && result.error === errorCode.NONE;
       if (isWaitedFor && partition.log.highWatermark <= result.lastOffset) this.#awaitReplicas(partition, outcome, at);
       else this.#done();
     });
@@ -190,11 +192,12 @@ class ProduceOperation {
     this.#exchange.waitsForOthers();
     this.#replication ??= new DelayedProduce(this.#services.world.clock, this.#exchange.request.timeoutMs);
     const result = outcome.partitions[at]?.result ?? refusedAppend(errorCode.UNKNOWN_SERVER_ERROR);
-    this.#replication.add(partition, result.lastOffset + 1, (error) => {
+    const ended = (error: number): void => {
       // Records that are in the log keep their offsets in the response, even if the write counts as failed.
       if (error !== errorCode.NONE) outcome.partitions[at] = { partition, result: { ...result, error } };
       this.#done();
-    });
+    };
+    this.#replication.add(partition, result.lastOffset + 1, ended, !this.#needsCommit(partition));
   }
 
   #refusal(partition: Partition | undefined, topic: string, data: ProduceRequestPartitionProduceData): number {
