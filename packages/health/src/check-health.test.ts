@@ -111,7 +111,7 @@ test("a node that does not respond must wait like one that does, until it is fen
 test("the advice for a low disk names what the retention keeps of larger partitions on other nodes", () => {
   const directory = (partition: number, sizeInBytes: number) => {
     const replicas = [{ topic: "t", partition, sizeInBytes, offsetLag: 0, isFuture: false }];
-    return [{ path: "/data", totalBytes: 2 ** 40, usableBytes: partition * 2 ** 39, replicas }];
+    return [{ path: "/data", totalBytes: 2 ** 40, usableBytes: partition * 2 ** 39, isCordoned: false, replicas }];
   };
   const logDirectories = new Map([
     [1, directory(0, 2 * 2 ** 30)],
