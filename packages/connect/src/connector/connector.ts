@@ -1,5 +1,5 @@
 /** Declares connectors: `source()` reads into Kafka, `sink()` writes out of it. */
-import type { ConnectorContext, PartitionOffset, SinkContext, SourceContext, TaskSettings } from "./context.ts";
+import type { ConnectorContext, PartitionOffset, SinkContext, SourceContext, TaskSettings, SnapshotRequest, SnapshotRequestCheck, TopicRouting } from "./context.ts";
 import type { SinkRecord, SourceBatch } from "./records.ts";
 import type { SettingDefinitions, SettingError, SettingRules } from "./settings.ts";
 
@@ -34,8 +34,8 @@ export interface SourceDefinition<Definitions extends SettingDefinitions> extend
    * connector has read everything and rests until it is restarted.
    */
   read(context: SourceContext<Definitions>): AsyncIterable<SourceBatch>;
-  /** For sources with one task that support `samsa connect snapshot`. Returns why the table can get no snapshot. */
-  checkSnapshotRequest?(context: ConnectorContext<Definitions>, table: string): Promise<string | undefined>;
+  /** For sources with one task that support `samsa connect snapshot`. */
+  checkSnapshotRequest?(context: ConnectorContext<Definitions> & TopicRouting, request: Pick<SnapshotRequest, "table" | "truncate">): Promise<SnapshotRequestCheck>;
 }
 
 export interface SinkPartition {

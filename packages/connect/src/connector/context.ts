@@ -100,7 +100,21 @@ export interface SnapshotRequest {
   readonly completion: SourceBatch;
 }
 
-export interface SourceContext<Definitions extends SettingDefinitions> extends ConnectorContext<Definitions> {
+export interface SnapshotRequestCheck {
+  /** Why the table can get no snapshot. */
+  readonly problem?: string | undefined;
+  /** What the snapshot will not repair. */
+  readonly warning?: string | undefined;
+}
+
+/** What the worker knows about the topics in which a source's records end. */
+export interface TopicRouting {
+  readonly hasTransforms?: boolean;
+  /** The topics to which transforms have routed Debezium's envelopes for this topic, also before a reset of the offsets. */
+  routesOf?(topic: string): readonly string[];
+}
+
+export interface SourceContext<Definitions extends SettingDefinitions> extends ConnectorContext<Definitions>, TopicRouting {
   /** The settings of this task as `tasks` has returned them, beside the connector's own as they are written. */
   readonly task: TaskSettings;
   /** The committed offset of the partition `{}`; undefined at the first start. */
@@ -108,8 +122,6 @@ export interface SourceContext<Definitions extends SettingDefinitions> extends C
   offsetOf(partition: SourcePartition): SourceOffset | undefined;
   /** The committed offsets of all the connector's partitions when the task started. */
   readonly offsets?: readonly { readonly partition: SourcePartition; readonly offset: SourceOffset }[];
-  /** The topics to which transforms have routed Debezium's envelopes for this topic, also before a reset of the offsets. */
-  routesOf?(topic: string): readonly string[];
   /**
    * `committed` is called when Kafka has committed the records that were yielded with this offset. Only then may the
    * source confirm the position to the other system. A further call replaces the function.

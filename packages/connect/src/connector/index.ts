@@ -17,9 +17,11 @@ export type {
   PartitionOffset,
   SinkContext,
   SnapshotRequest,
+  SnapshotRequestCheck,
   SourceContext,
   SourceLag,
   TaskSettings,
+  TopicRouting,
 } from "./context.ts";
 export {
   ConfigurationRefused,

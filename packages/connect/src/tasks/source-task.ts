@@ -13,7 +13,7 @@ import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecords, deadLetterWithoutPayload, type Stage } from "./bad-records.ts";
 import { findRejectedRecords, isRecordRejectedError, isTooLarge } from "./refused-records.ts";
 import { keyFormatsOwner } from "./row-keys/key-formats.ts";
-import { type FormatToStore, SourceKeys } from "./row-keys/source-keys.ts";
+import { type FormatToStore, SourceKeys, topicRoutingOf } from "./row-keys/source-keys.ts";
 import { type RoutedRecord, recordBytes, sendRecords } from "./send-records.ts";
 import { snapshotRequestsOf } from "./snapshot-requests.ts";
 import { ReportedLag } from "./source-lag.ts";
@@ -174,7 +174,7 @@ class SourceTask {
       offset: offsetOf({}),
       offsetOf,
       offsets: storage.offsets.of(connectorName),
-      routesOf: (topic) => this.#keys.routesOf(topic),
+      ...topicRoutingOf(storage.offsets, this.#context.configuration),
       takeSnapshotRequests: snapshotRequestsOf(storage.offsets, connectorName),
       onCommitted: (committed) => {
         this.#committed = committed;

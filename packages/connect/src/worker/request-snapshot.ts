@@ -2,17 +2,18 @@
 import { readConfiguration } from "../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
+import { topicRoutingOf } from "../tasks/row-keys/source-keys.ts";
 import { snapshotRequestRecord } from "../tasks/snapshot-requests.ts";
 import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
 import { checkMsMax, invalidConfigurationError } from "./check-configuration.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
 
-/** Rejects with ConnectError. */
+/** Returns a warning if the snapshot will not do all that is requested. Rejects with ConnectError. */
 export async function requestSnapshot(
   setup: ConnectorSetup,
   { name, config }: ConfiguredConnector,
   request: { readonly table: string; readonly truncate: boolean },
-): Promise<void> {
+): Promise<string | undefined> {
   const configuration = await readConfiguration(config, setup);
   const { connector, errors, hide } = configuration;
   if (connector.type !== "source" || connector.checkSnapshotRequest === undefined)
@@ -25,8 +26,9 @@ export async function requestSnapshot(
   const timeout = new AbortController();
   const timer = clock.setTimer(checkMsMax, () => timeout.abort());
   const context = connectorContext({ ...setup, configuration, connectorName: name, signal: timeout.signal });
-  const checked = connector.checkSnapshotRequest(context, request.table);
-  const problem = await unlessAborted(timeout.signal, checked, "The request has timed out.")
+  const routing = topicRoutingOf(setup.storage.offsets, configuration);
+  const checked = connector.checkSnapshotRequest({ ...context, ...routing }, request);
+  const { problem, warning } = await unlessAborted(timeout.signal, checked, "The request has timed out.")
     .catch((error: unknown) => {
       throw new ConnectError(500, `The table could not be checked: ${hide(messageWithCauses(error))}`);
     })
@@ -34,4 +36,5 @@ export async function requestSnapshot(
   if (problem !== undefined) throw new ConnectError(400, hide(problem));
   const id = Buffer.from(random.bytes(8)).toString("hex");
   await setup.storage.storeOffsets([snapshotRequestRecord(setup.storage.offsets, name, { ...request, id })]);
+  return warning && hide(warning);
 }

@@ -212,8 +212,8 @@ export class Worker {
     await this.#connectors.get(name)?.restartTask(task);
   }
 
-  /** Resolves when the request is stored. Rejects with ConnectError if the connector cannot read the table. */
-  requestSnapshot(name: string, request: { readonly table: string; readonly truncate: boolean }): Promise<void> {
+  /** Resolves when the request is stored, with its warning. Rejects with ConnectError if the connector cannot read the table. */
+  requestSnapshot(name: string, request: { readonly table: string; readonly truncate: boolean }): Promise<string | undefined> {
     return requestSnapshot(this.#setup, this.connector(name), request);
   }
 

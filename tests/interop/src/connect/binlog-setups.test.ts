@@ -286,6 +286,33 @@ const cases: Cases = {
     await eventuallyEquals(keyless, ["t()", "r()1", "t()", "r()1"]);
     assert.equal(operations().split("t").length, 2, "a completed request is not repeated");
   },
+
+  async "a requested snapshot without a truncate record is reported by the command and the status"(services) {
+    const shop = await Shop.create(services, "warned", keyed("t", 1) + keyed("moved", 1) + "CREATE TABLE keyless (id int)");
+    const partitions = { "topic.creation.default.partitions": "2" };
+    await shop.add(partitions, "STOPPED");
+    const warningOf = async (table: string, truncate = true) =>
+      ((await shop.request("POST", "snapshots", { table: `warned.${table}`, truncate })) as Fields).warning;
+    assert.equal(await warningOf("t"), undefined, "no copy has rows yet");
+    await warningOf("t", false);
+    await shop.request("PUT", "resume");
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1", "r(id)1"]);
+    assert.deepEqual([await warningOf("keyless"), await warningOf("t", false)], [undefined, undefined]);
+    assert.doesNotMatch(await statusOf(services.worker, shop.name), /truncate/);
+    const command = samsaCommand(["connect", "snapshot", shop.name, "warned.t", "--url", services.worker.url]);
+    const warning = /warned\.t has no truncate record, because warned\.warned\.t has several partitions/;
+    assert.match((await promisify(execFile)(...command)).stdout, warning);
+    await shop.untilStatus(warning);
+    const route = { transforms: "r", "transforms.r.type": "RegexRouter", "transforms.r.regex": "(.*moved)" };
+    const config = { "connector.class": flavor, url: services.server.url(shop.name), ...partitions, ...route };
+    await shop.stop();
+    await shop.request("PUT", "config", { ...config, "transforms.r.replacement": "$1_new" });
+    await shop.request("PUT", "resume");
+    await shop.sql.query("INSERT INTO moved VALUES (2)");
+    await eventuallyEquals(await shop.follow("moved_new"), ["c(id)2"]);
+    await eventuallyEquals(async () => /moved is routed/.test(String(await warningOf("moved"))), true);
+    await shop.untilStatus(/moved is routed/);
+  },
 };
 
 const mariadbCases: Cases = {

@@ -377,6 +377,16 @@ cases.set("a requested snapshot survives a restart, and removes rows that only t
   assert.deepEqual(await shop.operations("items", "r4"), ["r1", "r2", "c3", "t", "r3", "c4", "r3", "r4"]);
 });
 
+cases.set("a requested snapshot of a compacted topic reports that it has no truncate record", async (create) => {
+  const shop = await create(items);
+  await shop.configure({ "topic.creation.default.cleanup.policy": "compact" });
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  const warning = /no truncate record, because .* is compacted/;
+  assert.match(JSON.stringify(await shop.request("POST", "/snapshots", { table: "public.items" })), warning);
+  await shop.untilStatus(warning);
+});
+
 test("a PostgreSQL source writes the expected change events", {
   concurrency: true,
   timeout: 300_000,

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { BinlogServer, flavor } from "./binlog-server.ts";
-import { statusMatches, statusOf } from "./conditions.ts";
+import { eventuallyEquals, statusMatches, statusOf } from "./conditions.ts";
 import { comparable, readTopic } from "./debezium-records.ts";
-import { openConnectFixture } from "./workers.ts";
+import { type ConnectWorker, openConnectFixture } from "./workers.ts";
 
 let server: BinlogServer;
 before(async () => {
@@ -140,4 +140,47 @@ test(`the source ${flavor} and Debezium resume from each other's offsets`, { tim
     await worker.daemon.end("SIGTERM");
     await insert();
   }
+});
+
+const onMysql = { timeout: 900_000, skip: flavor !== "mysql" };
+test("a handover with Debezium within a compressed transaction writes each row once", onMysql, async (context) => {
+  const sql = await server.connect();
+  context.after(() => sql.destroy());
+  const insertion = (...ids: number[]): string =>
+    `INSERT INTO t VALUES ${ids.map((id) => `(${id}, REPEAT('x', 500))`)};`;
+  await sql.query(`DROP DATABASE IF EXISTS shop; CREATE DATABASE shop; USE shop; SET binlog_transaction_compression = ON;
+    CREATE TABLE t (id int PRIMARY KEY, pad text); CREATE TABLE blocker (id int); ${insertion(1)}`);
+  const fixture = await openConnectFixture(context);
+  await using client = new Kafka({ brokers: fixture.bootstrap });
+  const config = { ...configOf("packed", 7004, fixture.bootstrap), "value.converter.schemas.enable": "false" };
+  const ids: number[] = [];
+  const consumer = client.consumer({ topics: "packed.shop.t", from: "earliest", isolation: "read_committed" });
+  context.after(() => consumer.close());
+  const until = (id: number): Promise<void> => eventuallyEquals(() => ids.includes(id), true);
+  const run = async (worker: ConnectWorker, own: object, work: () => Promise<void>): Promise<void> => {
+    await worker.ask("PUT", "/connectors/packed/config", { ...config, ...own });
+    await worker.ask("PUT", "/connectors/packed/resume");
+    await work();
+    await worker.ask("PUT", "/connectors/packed/stop");
+    await statusMatches(worker, "packed", /^STOPPED/);
+    await worker.daemon.end("SIGTERM");
+  };
+  await run(await fixture.startKafka(), {}, async () => {
+    await readTopic(client, "packed.shop.t", 1);
+    void (async () => {
+      for await (const { value } of consumer) ids.push(JSON.parse(String(value)).after.id);
+    })();
+    await sql.query(insertion(2, 3));
+    await until(3);
+  });
+  const samsa = await fixture.startSamsa();
+  await run(samsa, { "message.key.columns": "shop.blocker:missing" }, async () => {
+    await sql.query(`BEGIN; ${insertion(4)} INSERT INTO blocker VALUES (1); ${insertion(5)} COMMIT`);
+    await statusMatches(samsa, "packed", /^FAILED.*lack the key column/);
+  });
+  await run(await fixture.startKafka(), {}, async () => {
+    await sql.query(insertion(6) + insertion(7) + insertion(8));
+    await until(8);
+  });
+  assert.deepEqual(ids, [1, 2, 3, 4, 5, 6, 7, 8]);
 });

@@ -14,6 +14,15 @@ export const mysqlCases: Cases = {
       .finally(() => shop.sql.query("SET GLOBAL binlog_row_metadata = FULL, GLOBAL binlog_row_value_options = ''"));
   },
 
+  async "the check refuses a replica that logs no updates, binlog-do-db and filters of GTIDs"(services) {
+    const server = await BinlogServer.start({ "server-id": 2, "log-replica-updates": "OFF", "binlog-do-db": "other" });
+    services.context.after(() => server.close());
+    const source = `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${services.server.port}`;
+    const shop = await Shop.create({ ...services, server }, "filtered", keyed("t", 1) + source);
+    await assert.rejects(shop.add(), /log_replica_updates.*The binlog lacks the database filtered/s);
+    await assert.rejects(shop.add({ "gtid.source.excludes": "a.*" }), /transactions of all servers are written/);
+  },
+
   async "a user without RELOAD connects with TLS, and needs GTIDs or LOCK TABLES"(services) {
     const user = "CREATE USER hosted@localhost IDENTIFIED BY 'secret' REQUIRE SSL";
     const shop = await Shop.create(services, "hosted", `${keyed("t", 1)} ${user}`);

@@ -1,6 +1,6 @@
 /** What decides whether new records of a table replace its earlier rows. */
 import type { Kafka } from "@samsa/client";
-import type { SettingDefinitions, SourceContext } from "../../connector/index.ts";
+import type { TopicRouting } from "../../connector/index.ts";
 import { hasRecords, partitionsOf } from "../../connector/topic-records.ts";
 
 /** False if the user may not read the topic's settings. */
@@ -11,11 +11,22 @@ export async function isCompacted(kafka: Kafka, name: string): Promise<boolean> 
   return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));
 }
 
-/** A truncate record has no key, so a compacted topic refuses it, and it has no order with rows in other partitions. */
-export async function acceptsTruncate(kafka: Kafka, topic: string): Promise<boolean> {
+export type TopicContext = TopicRouting & { readonly kafka: Kafka };
+
+/**
+ * Returns why a table's topic can get no truncate record. That has no key, so a compacted topic refuses it, and it has no
+ * order with rows in other partitions.
+ */
+export async function truncateObstacle(
+  { kafka, hasTransforms, routesOf }: TopicContext,
+  topic: string,
+): Promise<string | undefined> {
+  // The topic can remain from the time before a transform was added.
+  if (hasTransforms && routesOf?.(topic).some((each) => each !== topic)) return "is routed to another topic";
   const { length } = await partitionsOf(kafka, topic);
-  // Without that topic, transforms route the records to an unknown one.
-  return length === 1 && !(await isCompacted(kafka, topic));
+  if (length === 0) return hasTransforms ? "does not exist yet, or is routed to another topic" : "does not exist";
+  if (length > 1) return "has several partitions";
+  return (await isCompacted(kafka, topic)) ? "is compacted" : undefined;
 }
 
 export const changedKeyMessage = (table: string): string =>
@@ -23,7 +34,7 @@ export const changedKeyMessage = (table: string): string =>
 
 /** Whether a table's topic has records, or one to which its changes were routed. */
 export async function hasEarlierRows(
-  { kafka, routesOf }: Pick<SourceContext<SettingDefinitions>, "kafka" | "routesOf">,
+  { kafka, routesOf }: TopicContext,
   topic: string,
 ): Promise<boolean> {
   for (const each of new Set([topic, ...(routesOf?.(topic) ?? [])])) if (await hasRecords(kafka, each)) return true;

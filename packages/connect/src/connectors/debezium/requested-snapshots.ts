@@ -1,6 +1,7 @@
 /** What the snapshots on request of all databases share. */
-import type { SettingDefinitions, SnapshotRequest, SourceContext } from "../../connector/index.ts";
-import { acceptsTruncate } from "./earlier-rows.ts";
+import type { SnapshotRequest } from "../../connector/index.ts";
+import { hasRecords } from "../../connector/topic-records.ts";
+import { type TopicContext, truncateObstacle } from "./earlier-rows.ts";
 
 const listedMax = 10;
 
@@ -15,15 +16,25 @@ export function snapshotRequestProblem(mode: string, table: string, tables: read
 export const droppedRequestMessage = (table: string): string =>
   `The requested snapshot of ${table} is cancelled, because the connector no longer reads that table.`;
 
+interface TruncatePlan {
+  readonly truncates: boolean;
+  /** For the command and the status, if copies may keep rows that the request should remove. */
+  readonly warning?: string;
+}
+
 /** Whether a truncate record precedes the requested rows of a table with a key. */
-export async function truncatesBeforeRows(
-  { kafka, logger }: Pick<SourceContext<SettingDefinitions>, "kafka" | "logger">,
-  { table, truncate }: SnapshotRequest,
+export async function planTruncate(
+  context: TopicContext,
+  { table, truncate }: Pick<SnapshotRequest, "table" | "truncate">,
   topic: string,
-): Promise<boolean> {
-  if (!truncate || (await acceptsTruncate(kafka, topic))) return truncate;
-  logger.warn(
-    `The snapshot of ${table} has no truncate record, because its topic is missing, compacted or has several partitions. Sinks keep rows that were deleted without a change event.`,
-  );
-  return false;
+): Promise<TruncatePlan> {
+  const obstacle = truncate ? await truncateObstacle(context, topic) : undefined;
+  if (obstacle === undefined) return { truncates: truncate };
+  // No copy has rows yet, as after snapshot.mode=no_data.
+  if (!context.hasTransforms && !context.routesOf?.(topic).length && !(await hasRecords(context.kafka, topic)))
+    return { truncates: false };
+  return {
+    truncates: false,
+    warning: `The requested snapshot of ${table} has no truncate record, because ${topic} ${obstacle}. Copies keep rows that were deleted without a change event, so delete those there.`,
+  };
 }

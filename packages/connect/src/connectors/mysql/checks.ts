@@ -1,7 +1,10 @@
 /** Finds what would keep rows or changes from the connector, before it is created. */
-import type { SettingError } from "../../connector/index.ts";
-import { snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
-import { fullName, readTables } from "./catalog.ts";
+import type { SettingError, SnapshotRequest, SnapshotRequestCheck } from "../../connector/index.ts";
+import type { TopicContext } from "../debezium/earlier-rows.ts";
+import { topicName } from "../debezium/envelope-schema.ts";
+import { planTruncate, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
+import { keyColumns } from "../debezium/table-names.ts";
+import { fullName, readColumns, readTables } from "./catalog.ts";
 import type { Database } from "./database.ts";
 import { addressOf, isTableCaptured, type MysqlSettings, takesSnapshots } from "./settings.ts";
 
@@ -14,18 +17,24 @@ export async function validateSettings(server: Database, config: MysqlSettings):
   return [...ofServer, ...(await tableErrors(server, config))];
 }
 
-/** Returns why the table can get no snapshot. */
 export async function checkSnapshotRequest(
   server: Database,
-  config: MysqlSettings,
-  name: string,
-): Promise<string | undefined> {
+  context: TopicContext & { readonly name: string; readonly config: MysqlSettings },
+  request: Pick<SnapshotRequest, "table" | "truncate">,
+): Promise<SnapshotRequestCheck> {
+  const { config } = context;
+  const name = request.table;
   const tables = (await readTables(server)).filter(isTableCaptured(config));
   const table = tables.find((each) => fullName(each) === name);
   const problem = snapshotRequestProblem(config["snapshot.mode"], name, tables.map(fullName));
-  if (problem !== undefined || table === undefined) return problem;
-  if ((await server.access(table)) === "denied") return deniedMessage(name, await server.user());
-  return (await lacksLock(server, config, await grantsOf(server))) ? server.missingLockMessage() : undefined;
+  if (problem !== undefined || table === undefined) return { problem };
+  if ((await server.access(table)) === "denied") return { problem: deniedMessage(name, await server.user()) };
+  if (await lacksLock(server, config, await grantsOf(server))) return { problem: await server.missingLockMessage() };
+  const hasKey =
+    keyColumns(config["message.key.columns"])(name) !== undefined ||
+    (await readColumns(server, table)).some(({ keyPosition }) => keyPosition >= 0);
+  const topic = topicName(`${config["topic.prefix"] ?? context.name}.${name}`);
+  return { warning: hasKey ? (await planTruncate(context, request, topic)).warning : undefined };
 }
 
 const deniedMessage = (name: string, user: string): string =>

@@ -70,6 +70,7 @@ test("a source offset round-trips the row count of a transaction, prepared trans
   const takenOver = { ...initialPosition(at), isTakenOver: true };
   assert.deepEqual(positionOf({ ...at, samsa_rows: 3 })?.position, { ...takenOver, rows: 3 });
   assert.deepEqual(positionOf({ ...at, row: 2, event: 3 })?.position, { ...takenOver, rows: 2, events: 3 });
+  assert.deepEqual(positionOf({ ...at, row: 2 })?.position, { ...takenOver, rows: 2 });
   assert.equal(withGtid("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
 });
 

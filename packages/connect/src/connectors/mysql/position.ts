@@ -70,7 +70,8 @@ export function positionOf(offset: SourceOffset | undefined): StoredPosition | u
     ...{ file, pos, gtids: typeof gtids === "string" ? gtids || (isForeign ? "" : emptyGtidSet) : "" },
     ...(typeof event === "number" && rows === undefined
       ? { rows: Number(row ?? 0), events: event }
-      : { rows: Number(rows ?? 0) }),
+      : // Older versions of Debezium count no events in a compressed transaction.
+        { rows: Number(rows ?? row ?? 0) }),
     ...(typeof offset.samsa_binlog === "string" ? { identity: JSON.parse(offset.samsa_binlog) as BinlogIdentity } : {}),
     prepared: listIn(offset.samsa_prepared),
     isTakenOver: isForeign ? !isInSnapshot : offset.samsa_taken_over === true,

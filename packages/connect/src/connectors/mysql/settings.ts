@@ -177,6 +177,13 @@ export const settingRules: SettingRules = {
 
 export type MysqlSettings = Settings<typeof settingDefinitions>;
 
+const noGtidFilter = "The transactions of all servers are written. Debezium's offsets lack those that it has left out.";
+
+export const mysqlSettingRules: SettingRules = {
+  ...settingRules,
+  refused: { ...settingRules.refused, "gtid.source.includes": noGtidFilter, "gtid.source.excludes": noGtidFilter },
+};
+
 export interface Address {
   readonly host: string;
   readonly port: number;

@@ -7,7 +7,7 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import { parseExactJson, printType } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
-import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
+import type { SourceOffset, SourcePartition, TopicRouting } from "../../connector/index.ts";
 import { hasRecords, partitionsOf } from "../../connector/topic-records.ts";
 import { mergedTablesHeader, shardedHeader } from "../../connector/truncate-header.ts";
 import { encodedTypeOf } from "../../connector/types.ts";
@@ -43,6 +43,16 @@ export interface SourceKeysOptions {
   readonly hasConnector: (name: string) => boolean;
 }
 
+export function topicRoutingOf(offsets: Offsets, { framework }: ConnectorConfiguration): TopicRouting {
+  return {
+    hasTransforms: framework.transforms.length > 0,
+    routesOf: (original) => storedFormats(offsets).flatMap(({ topic, from }) => (from === original ? [String(topic)] : [])),
+  };
+}
+
+const storedFormats = (offsets: Offsets): SourcePartition[] =>
+  offsets.of(keyFormatsOwner).flatMap(({ partition }) => ("target" in partition ? [] : [partition]));
+
 export class SourceKeys {
   readonly #kafka: Kafka;
   readonly #configuration: ConnectorConfiguration;
@@ -55,11 +65,6 @@ export class SourceKeys {
     this.#configuration = configuration;
     this.#options = options;
     this.#formats = new KeyFormats({ configuration, offsetOf: (partition) => offsets.get(keyFormatsOwner, partition) });
-  }
-
-  /** The topics to which changes for this topic have been routed. */
-  routesOf(original: string): string[] {
-    return this.#stored.flatMap(({ topic, from }) => (from === original ? [String(topic)] : []));
   }
 
   /** Returns `changed`, with a header if it is the truncate record of one of several tables in its topic. */
@@ -112,9 +117,7 @@ export class SourceKeys {
 
   /** Those of sinks have a target. */
   get #stored(): SourcePartition[] {
-    return this.#options.offsets
-      .of(keyFormatsOwner)
-      .flatMap(({ partition }) => ("target" in partition ? [] : [partition]));
+    return storedFormats(this.#options.offsets);
   }
 
   /** A topic that is created again no longer has the rows of other tables. */

@@ -32,8 +32,8 @@ export const serveStates: RegisterRoutes = (route) => {
     const { table, truncate = true } = body;
     if (typeof table !== "string" || typeof truncate !== "boolean")
       throw new ConnectError(400, 'A snapshot request has the form {"table": "public.orders", "truncate": true}');
-    await worker.requestSnapshot(name, { table, truncate });
-    return { status: 202, body: { table, state: worker.connector(name).target } };
+    const warning = await worker.requestSnapshot(name, { table, truncate });
+    return { status: 202, body: { table, state: worker.connector(name).target, warning } };
   });
   route("GET", "/connectors/:name/tasks", async ({ worker, name }) => {
     const { tasks } = worker.connector(name);

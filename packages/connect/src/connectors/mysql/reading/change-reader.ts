@@ -65,8 +65,9 @@ export class ChangeReader {
       if (context.clock.monotonicMs() - polledMs < requestPollMs) continue;
       polledMs = context.clock.monotonicMs();
       requests = context.takeSnapshotRequests?.() ?? [];
-      if (this.#postponed !== undefined && polledMs >= this.#postponed.dueMs) {
-        requests = [...this.#postponed.requests, ...requests];
+      // A table's newer request replaces its postponed one.
+      if (this.#postponed !== undefined && (requests.length > 0 || polledMs >= this.#postponed.dueMs)) {
+        requests = [...new Map([...this.#postponed.requests, ...requests].map((each) => [each.table, each])).values()];
         this.#postponed = undefined;
       }
       if (requests.length > 0) break;

@@ -7,7 +7,7 @@
  * The request is completed after the last row, so a restart begins the snapshot again.
  */
 import type { SnapshotRequest } from "../../../connector/index.ts";
-import { droppedRequestMessage, truncatesBeforeRows } from "../../debezium/requested-snapshots.ts";
+import { droppedRequestMessage, planTruncate } from "../../debezium/requested-snapshots.ts";
 import { currentColumnRoles, fullName, readColumns, readTables } from "../catalog.ts";
 import { Database } from "../database.ts";
 import { mappingOfTable } from "../records/table-shape.ts";
@@ -53,8 +53,9 @@ export async function* writeRequestedSnapshot(
   const origin = snapshotOrigin(reading, start);
   reading.noteKey(shape);
   reportDoubledRows(reading, table, shape, start);
-  if (shape.keySchema === undefined || (await truncatesBeforeRows(context, request, shape.topic)))
-    records.addTruncate(shape, origin);
+  const plan = shape.keySchema && (await planTruncate(context, request, shape.topic));
+  if (plan?.warning !== undefined) status.addDifference(plan.warning);
+  if (plan?.truncates ?? true) records.addTruncate(shape, origin);
   // Only a unique key tells which row a change has outdated.
   const hasUniqueKey = shape.keySchema !== undefined && reading.shapeSettings.keyColumnsOf(name) === undefined;
   const changedKeys = hasUniqueKey ? records.trackChangedKeys(shape) : undefined;

@@ -10,10 +10,10 @@ import {
   type SourceBatch,
   type SourceContext,
 } from "../../../connector/index.ts";
-import { acceptsTruncate } from "../../debezium/earlier-rows.ts";
+import { truncateObstacle } from "../../debezium/earlier-rows.ts";
 import { topicName } from "../../debezium/envelope-schema.ts";
 import { KnownTables } from "../../debezium/known-tables.ts";
-import { droppedRequestMessage, truncatesBeforeRows } from "../../debezium/requested-snapshots.ts";
+import { droppedRequestMessage, planTruncate } from "../../debezium/requested-snapshots.ts";
 import { keyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
 import type { SourceStatus } from "../../source-status.ts";
 import {
@@ -185,9 +185,12 @@ export class TableDiscovery {
     request?: SnapshotRequest,
   ): Promise<boolean> {
     if (key.length + customKey.length === 0) return true;
-    const { kafka, config, name } = this.#context;
+    const { config, name } = this.#context;
     const topic = topicName(`${topicPrefix(config, name)}.${tableText(table)}`);
-    return request === undefined ? acceptsTruncate(kafka, topic) : truncatesBeforeRows(this.#context, request, topic);
+    if (request === undefined) return (await truncateObstacle(this.#context, topic)) === undefined;
+    const { truncates, warning } = await planTruncate(this.#context, request, topic);
+    if (warning !== undefined) this.#options.status.addDifference(warning);
+    return truncates;
   }
 
   /** PostgreSQL sends no changes for the rows of a table or partition that is dropped or detached. */
