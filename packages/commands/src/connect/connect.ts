@@ -113,7 +113,10 @@ export function define(command: Command, terminal: Terminal): void {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
       const path = `${pathOf(name)}/snapshots`;
-      const response = await service.request<{ readonly state: string; readonly warning?: string }>("POST", path, { table, truncate });
+      const response = await service.request<{ readonly state: string; readonly warning?: string }>("POST", path, {
+        table,
+        truncate,
+      });
       const idle = response.state === "STARTED" ? "" : ` It begins after connect resume ${name}.`;
       const warning = response.warning === undefined ? "" : `${response.warning}\n`;
       print(terminal, options, response, () => `The snapshot of ${table} is requested.${idle}\n${warning}`);

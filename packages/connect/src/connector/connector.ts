@@ -1,5 +1,14 @@
 /** Declares connectors: `source()` reads into Kafka, `sink()` writes out of it. */
-import type { ConnectorContext, PartitionOffset, SinkContext, SourceContext, TaskSettings, SnapshotRequest, SnapshotRequestCheck, TopicRouting } from "./context.ts";
+import type {
+  ConnectorContext,
+  PartitionOffset,
+  SinkContext,
+  SnapshotRequest,
+  SnapshotRequestCheck,
+  SourceContext,
+  TaskSettings,
+  TopicRouting,
+} from "./context.ts";
 import type { SinkRecord, SourceBatch } from "./records.ts";
 import type { SettingDefinitions, SettingError, SettingRules } from "./settings.ts";
 
@@ -35,7 +44,10 @@ export interface SourceDefinition<Definitions extends SettingDefinitions> extend
    */
   read(context: SourceContext<Definitions>): AsyncIterable<SourceBatch>;
   /** For sources with one task that support `samsa connect snapshot`. */
-  checkSnapshotRequest?(context: ConnectorContext<Definitions> & TopicRouting, request: Pick<SnapshotRequest, "table" | "truncate">): Promise<SnapshotRequestCheck>;
+  checkSnapshotRequest?(
+    context: ConnectorContext<Definitions> & TopicRouting,
+    request: Pick<SnapshotRequest, "table" | "truncate">,
+  ): Promise<SnapshotRequestCheck>;
 }
 
 export interface SinkPartition {

@@ -114,7 +114,9 @@ export interface TopicRouting {
   routesOf?(topic: string): readonly string[];
 }
 
-export interface SourceContext<Definitions extends SettingDefinitions> extends ConnectorContext<Definitions>, TopicRouting {
+export interface SourceContext<Definitions extends SettingDefinitions>
+  extends ConnectorContext<Definitions>,
+    TopicRouting {
   /** The settings of this task as `tasks` has returned them, beside the connector's own as they are written. */
   readonly task: TaskSettings;
   /** The committed offset of the partition `{}`; undefined at the first start. */

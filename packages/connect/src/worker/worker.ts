@@ -213,7 +213,10 @@ export class Worker {
   }
 
   /** Resolves when the request is stored, with its warning. Rejects with ConnectError if the connector cannot read the table. */
-  requestSnapshot(name: string, request: { readonly table: string; readonly truncate: boolean }): Promise<string | undefined> {
+  requestSnapshot(
+    name: string,
+    request: { readonly table: string; readonly truncate: boolean },
+  ): Promise<string | undefined> {
     return requestSnapshot(this.#setup, this.connector(name), request);
   }
 

@@ -237,6 +237,33 @@ const cases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3", "c(id)4", "c(id)5"]);
   },
 
+  async "texts in East Asian and single-byte character sets are equal in a snapshot and in changes"(services) {
+    const sets = ["sjis", "cp932", "ujis", "eucjpms", "euckr", "big5", "gb2312", "gbk", "latin1", "cp1251", "ascii"];
+    // The server replaces the characters that a set lacks.
+    const all = Array.from({ length: 0xfffe }, (_, code) => String.fromCharCode(code).toWellFormed()).join("");
+    const texts = sets.map((set) => `CONVERT(@all USING ${set})`);
+    const shop = await Shop.create(
+      services,
+      "texts",
+      `SET sql_mode = '', @all = _utf8mb4 x'${Buffer.from(all).toString("hex")}';
+      CREATE TABLE t (id int PRIMARY KEY, choice enum('a', '〜') CHARSET ujis, choices set('é', '€') CHARSET latin1, ${sets.map((set) => `in_${set} mediumtext CHARSET ${set}`)});
+      INSERT INTO t VALUES (1, '〜', 'é,€', ${texts})`,
+    );
+    await shop.add({
+      "topic.creation.default.max.message.bytes": "4000000",
+      "producer.override.max.request.size": "4000000",
+    });
+    const envelopes = await shop.envelopes("t");
+    await shop.sql.query(`INSERT INTO t VALUES (2, '〜', 'é,€', ${texts})`);
+    await eventuallyEquals(() => envelopes.length, 2);
+    const differences = ["choice", "choices", ...sets.map((set) => `in_${set}`)].flatMap((column) => {
+      const [read = "", logged = ""] = envelopes.map(({ after }) => String(after?.[column]));
+      const at = read.split("").findIndex((each, index) => each !== logged[index]);
+      return read === logged ? [] : [`${column}: ${read.charCodeAt(at)} and ${logged.charCodeAt(at)}`];
+    });
+    assert.deepEqual(differences, []);
+  },
+
   async "a requested snapshot survives a restart, lets changes continue, and makes the copy equal"(services) {
     const rows = `CREATE TABLE t (id int PRIMARY KEY, v int, pad text); INSERT INTO t SELECT n, 0, REPEAT('x', 200) FROM ${numbers(5000)}`;
     const shop = await Shop.create(
@@ -288,7 +315,11 @@ const cases: Cases = {
   },
 
   async "a requested snapshot without a truncate record is reported by the command and the status"(services) {
-    const shop = await Shop.create(services, "warned", keyed("t", 1) + keyed("moved", 1) + "CREATE TABLE keyless (id int)");
+    const shop = await Shop.create(
+      services,
+      "warned",
+      keyed("t", 1) + keyed("moved", 1) + "CREATE TABLE keyless (id int)",
+    );
     const partitions = { "topic.creation.default.partitions": "2" };
     await shop.add(partitions, "STOPPED");
     const warningOf = async (table: string, truncate = true) =>

@@ -33,10 +33,7 @@ export const changedKeyMessage = (table: string): string =>
   `The key of ${table} has changed, so copies may have its rows under the old and the new key. Delete its topic and its rows in the sinks, and reset the offsets.`;
 
 /** Whether a table's topic has records, or one to which its changes were routed. */
-export async function hasEarlierRows(
-  { kafka, routesOf }: TopicContext,
-  topic: string,
-): Promise<boolean> {
+export async function hasEarlierRows({ kafka, routesOf }: TopicContext, topic: string): Promise<boolean> {
   for (const each of new Set([topic, ...(routesOf?.(topic) ?? [])])) if (await hasRecords(kafka, each)) return true;
   return false;
 }

@@ -1,6 +1,6 @@
 /** The tables as they are now, as far as the user may see them. */
+import { type CharacterSet, type CharacterSets, readTextDecoding } from "./binlog/character-sets.ts";
 import type { TableName } from "./binlog/statements.ts";
-import type { CharacterSet, CharacterSets } from "./binlog/table-map.ts";
 import type { Database } from "./database.ts";
 import type { Column } from "./records/table-shape.ts";
 
@@ -119,8 +119,6 @@ export async function readCascadingTables(server: Database): Promise<readonly Ta
   return found.map((row) => ({ database: String(row.CONSTRAINT_SCHEMA), table: String(row.TABLE_NAME) }));
 }
 
-const allBytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)).toString("hex");
-
 export async function readCharacterSets(server: Database): Promise<CharacterSets> {
   const collations = [
     ...(await server.query("SELECT * FROM information_schema.COLLATIONS")),
@@ -130,14 +128,15 @@ export async function readCharacterSets(server: Database): Promise<CharacterSets
   const small = await server.query(
     "SELECT CHARACTER_SET_NAME AS name FROM information_schema.CHARACTER_SETS WHERE MAXLEN = 1 AND CHARACTER_SET_NAME <> 'binary'",
   );
-  const conversions = small.map(
-    ({ name }) => `CONVERT(CONVERT(x'${allBytes}' USING ${name}) USING utf8mb4) AS ${name}`,
-  );
-  const [characters = {}] = await server.query(`SELECT ${conversions.join(", ")}`);
   const sets = new Map<number, CharacterSet>();
   for (const [name, own] of Map.groupBy(collations, (row) => String(row.CHARACTER_SET_NAME))) {
     const ids = own.map(({ ID }) => Number(ID));
-    const set = { firstCollation: Math.min(...ids), characters: characters[name] as string | undefined };
+    const isSingleByte = small.some((each) => each.name === name);
+    const decode = await readTextDecoding(name, isSingleByte, async (bytes) => {
+      const text = `CONVERT(CONVERT(x'${bytes.toString("hex")}' USING ${name}) USING utf8mb4)`;
+      return String((await server.query(`SELECT ${text} AS text`))[0]?.text ?? "");
+    });
+    const set = { firstCollation: Math.min(...ids), decode };
     for (const id of ids) sets.set(id, set);
   }
   return sets;

@@ -3,7 +3,14 @@ import { type SourceContext, source } from "../../connector/index.ts";
 import { checkSnapshotRequest, validateSettings } from "./checks.ts";
 import { Database } from "./database.ts";
 import { readSnapshotAndBinlog } from "./reading/database-reading.ts";
-import { addressOf, type Flavor, mysqlSettingRules, productNames, settingDefinitions, settingRules } from "./settings.ts";
+import {
+  addressOf,
+  type Flavor,
+  mysqlSettingRules,
+  productNames,
+  settingDefinitions,
+  settingRules,
+} from "./settings.ts";
 
 export const binlogSource = (flavor: Flavor, version: string) =>
   source({

@@ -46,7 +46,8 @@ export interface SourceKeysOptions {
 export function topicRoutingOf(offsets: Offsets, { framework }: ConnectorConfiguration): TopicRouting {
   return {
     hasTransforms: framework.transforms.length > 0,
-    routesOf: (original) => storedFormats(offsets).flatMap(({ topic, from }) => (from === original ? [String(topic)] : [])),
+    routesOf: (original) =>
+      storedFormats(offsets).flatMap(({ topic, from }) => (from === original ? [String(topic)] : [])),
   };
 }
 

@@ -8,8 +8,9 @@ import type {
 } from "@vlasky/zongji";
 import type { Row } from "../records/change-records.ts";
 import type { Flavor } from "../settings.ts";
+import type { CharacterSets } from "./character-sets.ts";
 import { parseStatement, type Statement, type TableName } from "./statements.ts";
-import { type BinlogTable, type CharacterSets, TableMap } from "./table-map.ts";
+import { type BinlogTable, TableMap } from "./table-map.ts";
 
 export interface ChangedRow {
   readonly before: Row | null;

@@ -8,8 +8,8 @@ import { emptyGtidSet } from "../gtids.ts";
 import { type BinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { Address, Flavor } from "../settings.ts";
 import { type BinlogEvent, EventDecoder } from "./binlog-events.ts";
+import type { CharacterSets } from "./character-sets.ts";
 import { bodyAt, codeAt, MysqlEventDecoder, payloadCode } from "./mysql-events.ts";
-import type { CharacterSets } from "./table-map.ts";
 import { payloadPackets } from "./transaction-payload.ts";
 
 export interface EventWithSize {

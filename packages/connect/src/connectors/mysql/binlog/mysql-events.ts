@@ -6,8 +6,9 @@
  */
 import type { GtidEvent, BinlogEvent as LibraryEvent, QueryEvent } from "@vlasky/zongji";
 import { type BinlogEvent, EventDecoder, isRowsCode } from "./binlog-events.ts";
+import type { CharacterSets } from "./character-sets.ts";
 import type { TableName } from "./statements.ts";
-import { blobType, type CharacterSets, readTableMapHead, vectorType } from "./table-map.ts";
+import { blobType, readTableMapHead, vectorType } from "./table-map.ts";
 
 /** A packet has a status byte, and then the event's header. */
 export const [codeAt, bodyAt] = [5, 20];

@@ -9,17 +9,8 @@ import type { Row } from "../records/change-records.ts";
 import type { Column } from "../records/table-shape.ts";
 import type { Flavor } from "../settings.ts";
 import { BodyReader } from "./body-reader.ts";
+import type { CharacterSets, TextDecoding } from "./character-sets.ts";
 import type { TableName } from "./statements.ts";
-
-export interface CharacterSet {
-  /** The lowest id of its collations, which is the same in MySQL. */
-  readonly firstCollation: number;
-  /** The character of each byte; undefined if characters can have several bytes. */
-  readonly characters: string | undefined;
-}
-
-/** By the ids of their collations. */
-export type CharacterSets = ReadonlyMap<number, CharacterSet>;
 
 export interface BinlogTable extends TableName {
   /** Undefined without binlog_row_metadata=FULL. */
@@ -36,6 +27,7 @@ const characterTypes: Readonly<Record<Flavor, ReadonlySet<number>>> = {
 };
 const [defaultCharset, columnCharset, columnNames, enumDefaultCharset, enumColumnCharset] = [2, 3, 4, 10, 11];
 const tableIdAndFlagsBytes = 8;
+const utf8Collation = 45;
 
 type Correction = (value: unknown) => unknown;
 
@@ -45,6 +37,8 @@ export class TableMap {
   readonly body: Buffer;
   readonly #collations: readonly (number | undefined)[];
   readonly #byteColumns: readonly number[];
+  /** For the labels of enum and set, which the library gets as UTF-8. */
+  readonly #labelDecodings: readonly (TextDecoding | undefined)[];
   /** The library's text of binary JSON differs from the server's, so the bytes are kept. */
   readonly #jsonColumns: readonly number[];
   readonly #corrections: readonly (readonly [string, Correction])[];
@@ -56,16 +50,17 @@ export class TableMap {
       if (id !== undefined && !characterSets.has(id)) throw new Error(`The binlog has the unknown collation ${id}.`);
       return id === undefined ? undefined : characterSets.get(id);
     });
-    const characters = sets.map((set, at) => (isLabel(event.columnTypes[at]) ? undefined : set?.characters));
+    const decodings = sets.map((set, at) => (isLabel(event.columnTypes[at]) ? undefined : set?.decode));
     this.body = Buffer.from(body);
-    this.#collations = sets.map((set) => set?.firstCollation);
-    this.#byteColumns = characters.flatMap((each, at) => (each === undefined ? [] : [at]));
+    this.#labelDecodings = sets.map((set, at) => (isLabel(event.columnTypes[at]) ? set?.decode : undefined));
+    this.#collations = sets.map((set, at) => (this.#labelDecodings[at] ? utf8Collation : set?.firstCollation));
+    this.#byteColumns = decodings.flatMap((each, at) => (each === undefined ? [] : [at]));
     this.#jsonColumns = [...types.keys()].filter((at) => flavor === "mysql" && types[at] === jsonType);
     this.prepare(event);
     const columns = event.hasSelfDescribingMetadata() ? columnsOf(event, types, nullable) : undefined;
     this.table = { database: event.schemaName, table: event.tableName, columns };
     this.#corrections = (columns ?? []).flatMap(({ name, type }, at) => {
-      const correction = correctionOf(type.text, characters[at]);
+      const correction = correctionOf(type.text, decodings[at]);
       return correction === undefined ? [] : [[name, correction] as const];
     });
   }
@@ -75,6 +70,9 @@ export class TableMap {
     const stored = event.tableMap[event.tableId];
     if (stored === undefined || !event.hasSelfDescribingMetadata()) return;
     Object.assign(event, { _columnCharsetIds: this.#collations });
+    const { _enumSetValues: labels = [] } = event as { readonly _enumSetValues?: (Buffer[] | undefined)[] };
+    for (const [at, decode] of this.#labelDecodings.entries())
+      if (decode) labels[at] = labels[at]?.map((label) => Buffer.from(decode(label.toString("latin1"))));
     // For the time formats before MariaDB 10.1, the library takes the columns from the catalog.
     if (!event.hasAmbiguousTemporalColumns()) Object.assign(stored, { columnSchemas: event.buildColumnSchemas() });
     event.updateColumnInfo();
@@ -105,10 +103,8 @@ function columnsOf(event: TableMapEvent, types: Buffer, nullable: Buffer): Colum
   }));
 }
 
-function correctionOf(type: string, characters: string | undefined): Correction | undefined {
-  // The server's characters differ from the library's, such as for five bytes of latin1.
-  if (characters !== undefined)
-    return (value) => String(value).replaceAll(/[^ 0-9A-Za-z]/g, (byte) => characters.charAt(byte.charCodeAt(0)));
+function correctionOf(type: string, decode: TextDecoding | undefined): Correction | undefined {
+  if (decode !== undefined) return (value) => decode(String(value));
   if (type === "year") return (value) => (value === 1900 ? 0 : value);
   // Without strict mode, an invalid label is stored as the empty text.
   if (type.startsWith("enum")) return (value) => value ?? "";
