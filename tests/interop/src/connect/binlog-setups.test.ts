@@ -318,7 +318,7 @@ const cases: Cases = {
     const shop = await Shop.create(
       services,
       "warned",
-      keyed("t", 1) + keyed("moved", 1) + "CREATE TABLE keyless (id int)",
+      `${keyed("t", 1)} ${keyed("moved", 1)} CREATE TABLE keyless (id int)`,
     );
     const partitions = { "topic.creation.default.partitions": "2" };
     await shop.add(partitions, "STOPPED");

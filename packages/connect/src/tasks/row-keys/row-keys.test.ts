@@ -18,7 +18,7 @@ import { Offsets } from "../../storage/offsets.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
 import { keyFormatsOwner } from "./key-formats.ts";
 import { SinkKeys } from "./sink-keys.ts";
-import { SourceKeys } from "./source-keys.ts";
+import { SourceKeys, topicRoutingOf } from "./source-keys.ts";
 
 let node: RunningNode;
 let kafka: Kafka;
@@ -89,7 +89,7 @@ function connectors() {
     }
     const problems: string[] = [];
     for (const { partition, offset } of await keys.take((problem) => problems.push(problem))) store(partition, offset);
-    return { keys, written, problems: problems.join() };
+    return { routing: topicRoutingOf(offsets, configuration), written, problems: problems.join() };
   };
   return {
     run,
@@ -253,8 +253,8 @@ test("a topic without records no longer counts as shared with its earlier tables
 });
 
 test("a table has earlier rows if its changes were routed to a topic with records", async () => {
-  const { keys } = await connectors().run(routedTo("users"), [from("a", "r")]);
-  const context = { kafka, routesOf: (topic: string) => keys.routesOf(topic) };
+  const { routing } = await connectors().run(routedTo("users"), [from("a", "r")]);
+  const context = { kafka, ...routing };
   assert.equal(await hasEarlierRows(context, "a"), true);
   assert.equal(await hasEarlierRows(context, "b"), false);
 });
