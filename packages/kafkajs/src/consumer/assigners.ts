@@ -105,11 +105,18 @@ export function checkAssigner(assigner: Assigner): Assigner {
   return assigner;
 }
 
-/** `topics` are in the order of their subscription, on which assignments depend. */
-export function assignorOf(assigner: Assigner, topics: readonly string[]): CustomAssignor {
+/** `topics` are in the order of their subscription, on which assignments depend. Each join waits for `beforeJoin`. */
+export function assignorOf(
+  assigner: Assigner,
+  topics: readonly string[],
+  beforeJoin: () => Promise<void>,
+): CustomAssignor {
   return {
     name: assigner.name,
-    subscription: () => assigner.protocol({ topics: [...topics] }).metadata,
+    async subscription() {
+      await beforeJoin();
+      return assigner.protocol({ topics: [...topics] }).metadata;
+    },
     async assign(group) {
       const members = group.members.map(({ memberId, subscription }) => ({ memberId, memberMetadata: subscription }));
       const assigned = await assigner.assign({ members, topics: [...topics] });

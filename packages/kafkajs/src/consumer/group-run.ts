@@ -2,8 +2,9 @@
  * One membership in a group, from `run` or a restart until `stop` or a crash.
  *
  * Invariants: partitions are given up only when their handlers have ended and their resolved offsets are committed.
- * After every batch its partition continues at the resolved offset. No handler is called before `run` has resolved, so
- * a `seek` or `pause` right after it applies to the first record.
+ * A member that was removed joins again only when its handlers have ended, or their commits would count for the new
+ * generation. After every batch its partition continues at the resolved offset. No handler is called before `run` has
+ * resolved, so a `seek` or `pause` right after it applies to the first record.
  */
 import type { Kafka as Client, GroupJoin, OffsetToCommit } from "@samsa/client";
 import { groupMembership, type Membership, SubscribedTopics } from "@samsa/client/consumer-parts";
@@ -151,7 +152,7 @@ export class GroupRun {
     const context = client.consumerContext({ ...group, from });
     const membership = groupMembership(
       { ...context, groupId: group.group, topics: new SubscribedTopics(names, context.logger) },
-      assigners.map((assigner) => assignorOf(assigner, names)),
+      assigners.map((assigner) => assignorOf(assigner, names, () => this.#dispatcher.idle())),
     );
     const fetcher = new AssignmentFetcher({
       ...this.#options,

@@ -1,4 +1,6 @@
 /** Scenarios of consumers: their commits and events when handlers throw, pause, seek and stop. */
+import { setTimeout } from "node:timers/promises";
+import { Kafka as Client } from "@samsa/client";
 import type { Consumer, EachBatchPayload, EachMessagePayload, PartitionAssigner } from "kafkajs";
 import { type Scenario, type ScenarioContext, until } from "./scenario.ts";
 
@@ -20,6 +22,18 @@ function noting(
 async function end(context: ScenarioContext, consumer: Consumer): Promise<void> {
   await consumer.disconnect();
   await context.noteOffsets();
+}
+
+/** Resolves when the consumer has noticed its removal, and has had the time to join again. */
+async function removeFromGroup({ config, topic }: ScenarioContext, heartbeat: () => Promise<void>): Promise<void> {
+  const { username, password } = config.sasl as { username: string; password: string };
+  await using client = new Client({
+    brokers: config.brokers as string[],
+    sasl: { mechanism: "PLAIN", username, password },
+  });
+  await client.admin().groups.removeMembers(topic);
+  await until(() => heartbeat().catch(() => true));
+  await setTimeout(500);
 }
 
 const quickRetries = { retries: 2, initialRetryTime: 20 };
@@ -251,8 +265,8 @@ export const consumerScenarios: readonly Scenario[] = [
       await end(context, consumer);
     },
   },
-  ...["the program", "a transaction"].map((committer) => ({
-    title: `a partition that is paused from the start begins at the offset that ${committer} commits`,
+  ...["the program", "a transaction", "an aborted transaction"].map((committer) => ({
+    title: `a partition that is paused from the start begins at the offset that ${committer} sends`,
     async run(context: ScenarioContext) {
       const { topic, admin } = context;
       await context.fill(4);
@@ -267,7 +281,7 @@ export const consumerScenarios: readonly Scenario[] = [
       else {
         const transaction = await (await context.producer({ transactionalId: topic })).transaction();
         await transaction.sendOffsets({ consumerGroupId: topic, topics: [{ topic, partitions: [offset] }] });
-        await transaction.commit();
+        await transaction[committer === "a transaction" ? "commit" : "abort"]();
       }
       consumer.resume([{ topic }]);
       await context.noted(['"message","3"']);
@@ -395,6 +409,43 @@ export const consumerScenarios: readonly Scenario[] = [
       });
       await until(() => values.includes("2"));
       note(values);
+    },
+  },
+  ...(["abort", "commit"] as const).map((decision) => ({
+    title: `a member that was removed before the ${decision} of its transaction continues at the group's offset`,
+    async run(context: ScenarioContext) {
+      const { topic } = context;
+      await context.fill(3);
+      const producer = await context.producer({ transactionalId: topic });
+      const consumer = await context.consumer({}, { events: [] });
+      const eachMessage = noting(context, async (offset, before, { heartbeat }) => {
+        const isRemoved = offset === 1 && before === 0;
+        if (isRemoved) await removeFromGroup(context, heartbeat);
+        const transaction = await producer.transaction();
+        const partitions = [{ partition: 0, offset: String(offset + 1) }];
+        await transaction.sendOffsets({ consumerGroupId: topic, topics: [{ topic, partitions }] });
+        await transaction[isRemoved ? decision : "commit"]();
+        if (isRemoved && decision === "abort") throw new Error("aborted");
+      });
+      await consumer.run({ autoCommit: false, eachMessage });
+      await context.noted(['"message","2"']);
+      await end(context, consumer);
+    },
+  })),
+  {
+    title: "commitOffsets in a handler is refused after its member was removed",
+    async run(context) {
+      const { topic } = context;
+      await context.fill(2);
+      const consumer = await context.consumer({}, { events: ["GROUP_JOIN"] });
+      const eachMessage = noting(context, async (offset, before, { heartbeat }) => {
+        if (offset > 0 || before > 0) return;
+        await removeFromGroup(context, heartbeat);
+        await context.attempt("commit", () => consumer.commitOffsets([{ topic, partition: 0, offset: "1" }]));
+      });
+      await consumer.run({ autoCommit: false, eachMessage });
+      await context.noted(['"message","1"']);
+      await end(context, consumer);
     },
   },
   {
