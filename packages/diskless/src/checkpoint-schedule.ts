@@ -75,8 +75,12 @@ export class CheckpointSchedule {
     const hasShrunk = this.packBytes > 2 * position.tree.sizeInBytes + packBytesMax;
     if (this.objects < checkpointObjects && this.journalBytes < journalBytesMax && !hasShrunk) return;
     void this.#runAlone(async () => {
-      await this.write();
-      await this.#deleteReplaced();
+      try {
+        await this.write();
+      } finally {
+        // This includes the packs of a failed checkpoint. After the end, an object that names it may have been stored.
+        if (!writer.hasEnded) await this.#deleteReplaced();
+      }
     });
   }
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { crc32 } from "node:zlib";
 import { contentOf, disklessCacheMarkName, type File, FileSystemError, sleep } from "@samsa/env";
+import { packBytesMax } from "./checkpoint.ts";
 import type { DisklessDirectory } from "./diskless-directory.ts";
 import { fenceObject } from "./stored-format.ts";
 import { appendText, contentOfDirectory, TestBucket, testPath, whenStored } from "./test-directory.ts";
@@ -319,6 +320,23 @@ for (const damage of ["removed", "emptied"]) {
     assert.equal((await cluster.restore()).get("log"), "acknowledged");
   });
 }
+
+simulated("a checkpoint that fails leaves no packs in the store", async (cluster) => {
+  const directory = await cluster.open("a");
+  const { files, clock } = cluster.simulation.world("a");
+  await appendText(directory, "large", Buffer.alloc(packBytesMax));
+  await appendText(directory, "log", "acknowledged");
+  await files.remove(`${testPath}/log`);
+  let uploads = 0;
+  cluster.bucket.faultOf = ({ kind, key }) => void (uploads += Number(kind === "put" && key.includes("/packs/")));
+  for (let count = 0; count < 3; count++) {
+    await appendText(directory, "other", "a");
+    await sleep(clock, 11_000);
+  }
+  assert.equal(uploads, 2);
+  assert.deepEqual(cluster.keys("packs/"), []);
+  assert.equal((await cluster.restore()).get("log"), "acknowledged");
+});
 
 simulated("objects of two writers that share numbers after a deletion are not combined", async (cluster) => {
   const old = await cluster.open("a", { checkpointObjects: 100 });

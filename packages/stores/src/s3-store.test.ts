@@ -20,6 +20,7 @@ class MemoryS3 {
   busy = 0;
   requests = 0;
   hasContinuationTokens = true;
+  endsWithEmptyToken = false;
 
   async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = Buffer.concat(await request.toArray());
@@ -87,6 +88,7 @@ class MemoryS3 {
     const isTruncated = next < keys.length;
     if (isTruncated && this.hasContinuationTokens)
       entries.push(`<NextContinuationToken>${next}</NextContinuationToken>`);
+    if (!isTruncated && this.endsWithEmptyToken) entries.push("<NextContinuationToken></NextContinuationToken>");
     return `<R><IsTruncated>${isTruncated}</IsTruncated>${entries.join("")}</R>`;
   }
 }
@@ -142,6 +144,15 @@ test("a truncated list without a continuation token fails instead of omitting ob
       for await (const _ of storeOf("events").list(""));
     };
     await assert.rejects(list, /truncated list without a continuation token/);
+  }));
+
+test("a list ends at an empty continuation token", () =>
+  withServer(async (server, storeOf) => {
+    for (const key of ["a", "b", "c"]) server.objects.set(key, Buffer.alloc(0));
+    server.endsWithEmptyToken = true;
+    const keys: string[] = [];
+    for await (const { key } of storeOf("events").list("")) if (keys.push(key) > 3) break;
+    assert.deepEqual(keys, ["a", "b", "c"]);
   }));
 
 test("S3 requests are retried on 503, and missing objects and denied access get specific errors", () =>

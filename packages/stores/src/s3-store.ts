@@ -99,9 +99,9 @@ export class S3Store implements ObjectStore {
       const xml = (await this.#requests.send({ method: "GET", key: "", query })).body.toString();
       const sizes = xmlElementTexts(xml, "Size");
       for (const [at, key] of xmlElementTexts(xml, "Key").entries()) yield { key, sizeInBytes: Number(sizes[at]) };
-      [token] = xmlElementTexts(xml, "NextContinuationToken");
+      token = xmlElementTexts(xml, "NextContinuationToken")[0] || undefined;
       // A server that only has the first version of ListObjects responds like this.
-      if (!token && xmlElementTexts(xml, "IsTruncated")[0] === "true")
+      if (token === undefined && xmlElementTexts(xml, "IsTruncated")[0] === "true")
         throw new ObjectStoreError(
           "refused",
           `${this.location} returned a truncated list without a continuation token`,
