@@ -313,6 +313,12 @@ for (const damage of ["removed", "emptied"]) {
     if (damage === "emptied") files.openNow(`${testPath}/log`, "write").truncateNow(0);
     assert.throws(() => file.writeNow([Buffer.from("more")], "acknowledged".length), /another program/);
     assert.throws(() => file.truncateNow(3), /another program/);
+    // A transaction index that seems empty would be copied to tiered storage, and show aborted records.
+    const target = Buffer.alloc(3);
+    assert.throws(() => file.sizeNow(), /another program/);
+    await assert.rejects(file.size(), /another program/);
+    assert.throws(() => file.readNow(target, 0), /another program/);
+    assert.match(String(await new Promise((resolve) => file.read(target, 0, resolve))), /another program/);
     for (let count = 0; count < 8; count++) {
       await appendText(directory, "other", "a");
       await sleep(clock, 100);

@@ -154,8 +154,13 @@ class JournaledFile implements File {
     this.#options = options;
   }
 
-  writeNow(parts: readonly Buffer[], position: number): void {
+  /** Reads need this, too: compaction and tiered storage replace stored bytes by what they have read. */
+  #checkSize(): void {
     checkCachedSize(this.#file, this.#options.tree.files.get(this.#id));
+  }
+
+  writeNow(parts: readonly Buffer[], position: number): void {
+    this.#checkSize();
     try {
       this.#file.writeNow(parts, position);
     } catch (error) {
@@ -185,7 +190,7 @@ class JournaledFile implements File {
 
   truncateNow(size: number): void {
     const { tree, recorder } = this.#options;
-    checkCachedSize(this.#file, tree.files.get(this.#id));
+    this.#checkSize();
     this.#file.truncateNow(size);
     if ((tree.files.get(this.#id)?.size ?? size) !== size) recorder.record(["truncate", this.#id, size]);
   }
@@ -199,19 +204,28 @@ class JournaledFile implements File {
     this.#options.clock.defer(() => done(undefined));
   }
 
-  size(): Promise<number> {
-    return this.#file.size();
+  async size(): Promise<number> {
+    return this.sizeNow();
   }
 
   sizeNow(): number {
+    this.#checkSize();
     return this.#file.sizeNow();
   }
 
   readNow(target: Buffer, position: number): number {
+    this.#checkSize();
     return this.#file.readNow(target, position);
   }
 
   read(target: Buffer, position: number, done: Parameters<File["read"]>[2]): void {
+    try {
+      this.#checkSize();
+    } catch (error) {
+      if (!(error instanceof FileSystemError)) throw error;
+      this.#options.clock.defer(() => done(error, 0));
+      return;
+    }
     this.#file.read(target, position, done);
   }
 
