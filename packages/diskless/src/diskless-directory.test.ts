@@ -334,7 +334,10 @@ simulated("a checkpoint that fails leaves no packs in the store", async (cluster
   await appendText(directory, "log", "acknowledged");
   await files.remove(`${testPath}/log`);
   let uploads = 0;
-  cluster.bucket.faultOf = ({ kind, key }) => void (uploads += Number(kind === "put" && key.includes("/packs/")));
+  cluster.bucket.faultOf = ({ kind, key }) => {
+    if (kind === "put" && key.includes("/packs/")) uploads++;
+    return undefined;
+  };
   for (let count = 0; count < 3; count++) {
     await appendText(directory, "other", "a");
     await sleep(clock, 11_000);

@@ -96,7 +96,7 @@ export class S3Store implements ObjectStore {
     for (let token: string | undefined = ""; token !== undefined; ) {
       const more = token === "" ? {} : { "continuation-token": token };
       const query = { "list-type": "2", prefix, ...more };
-      const xml = (await this.#requests.send({ method: "GET", key: "", query })).body.toString();
+      const xml: string = (await this.#requests.send({ method: "GET", key: "", query })).body.toString();
       const sizes = xmlElementTexts(xml, "Size");
       for (const [at, key] of xmlElementTexts(xml, "Key").entries()) yield { key, sizeInBytes: Number(sizes[at]) };
       token = xmlElementTexts(xml, "NextContinuationToken")[0] || undefined;
