@@ -39,7 +39,10 @@ export interface SchemaDecodedValue {
 
 /** Decodes and encodes keys and values whose schemas are in a registry. */
 export interface SchemaReader {
-  /** Resolves when `read` has the schema, or knows that there is none. Undefined if that is already so. */
+  /**
+   * Resolves when `read` has the schema, or knows that there is none for this user. Undefined if that is already so.
+   * Rejects if the registry refuses the request for another reason, such as the login.
+   */
   prepare(bytes: Buffer, origin?: RecordOrigin): Promise<unknown> | undefined;
   /** Returns undefined if the bytes name no known schema. */
   read(bytes: Buffer, origin?: RecordOrigin): SchemaDecodedValue | undefined;

@@ -1,6 +1,7 @@
 /** Keys and values that name a schema in a registry: the page shows and searches them as JSON. */
 import { KafkaError } from "@samsa/client";
 import { prepareRecord, type RawRecord, recordOriginOf } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
 import type { ConsoleContext, SchemaDecodedValue, SchemaReader } from "../context.ts";
 
 /** A registry that does not answer must not hold up the page. */
@@ -12,8 +13,8 @@ const searchTimeoutMs = 15_000;
 const lateUntilMs = new WeakMap<SchemaReader, number>();
 
 /**
- * Resolves when the schemas of the records are known, and soon in any case. A search waits longer and then rejects,
- * because it would miss matches without them.
+ * Resolves when the schemas of the records are known, and soon in any case. A search waits longer, and rejects if
+ * the registry is late or refuses the request, because it would miss matches without them.
  */
 export async function prepareSchemas(
   { schemas, clock }: Pick<ConsoleContext, "schemas" | "clock">,
@@ -24,15 +25,20 @@ export async function prepareSchemas(
   const types = { key: schemas, value: schemas };
   const waiting = records.flatMap((record) => prepareRecord(types, record) ?? []);
   if (waiting.length === 0) return;
+  const settled = Promise.allSettled(waiting);
   if (!isSearch && clock.monotonicMs() < (lateUntilMs.get(schemas) ?? 0)) return;
   const isLate = await new Promise<boolean>((resolve) => {
     const timer = clock.setTimer(isSearch ? searchTimeoutMs : timeoutMs, () => resolve(true));
-    void Promise.allSettled(waiting).then(() => {
+    void settled.then(() => {
       timer.cancel();
       resolve(false);
     });
   });
-  if (!isLate) return;
+  if (!isLate) {
+    const refused = isSearch ? (await settled).find((result) => result.status === "rejected") : undefined;
+    if (refused === undefined) return;
+    throw new KafkaError("BAD_VALUE", `Messages with a schema cannot be searched: ${messageOf(refused.reason)}`);
+  }
   lateUntilMs.set(schemas, clock.monotonicMs() + pauseMs);
   if (isSearch)
     throw new KafkaError(

@@ -127,7 +127,11 @@ test("an export of records with schemas", async (context) => {
     monotonicMs: () => real.monotonicMs(),
     setTimer: (delayMs, ...rest) => real.setTimer(delayMs / 100, ...rest),
   };
-  const exportWithRegistry = async (responseMs: number | undefined, query: object) => {
+  const exportWithRegistry = async (
+    responseMs: number | undefined,
+    query: object,
+    changes: Partial<SchemaReader> = {},
+  ) => {
     let isLoaded = false;
     const schemas: SchemaReader = {
       prepare: () =>
@@ -138,6 +142,7 @@ test("an export of records with schemas", async (context) => {
             }),
       read: (bytes) => (isLoaded ? { text: `{"total":${bytes.at(-1)}}`, schema: "schema 1" } : undefined),
       write: () => assert.fail(),
+      ...changes,
     };
     const own = await createConsoleServer({
       context: { ...running.context, clock, schemas },
@@ -165,6 +170,14 @@ test("an export of records with schemas", async (context) => {
       assert.notEqual(statusCode, 200);
       assert.match(payload, /schema registry does not respond/);
     }
+  });
+
+  await context.test("fails only with a search if the registry refuses the request", async () => {
+    const refusing = { prepare: () => Promise.reject(new Error("Unauthorized")) };
+    const { statusCode, payload } = await exportWithRegistry(0, { filter: "total > 1" }, refusing);
+    assert.notEqual(statusCode, 200);
+    assert.match(payload, /cannot be searched: Unauthorized/);
+    assert.equal((await exportWithRegistry(0, { limit: 1 }, refusing)).json().valueEncoding, "base64");
   });
 
   await context.test("has base64 without a search if the registry does not respond", async () => {

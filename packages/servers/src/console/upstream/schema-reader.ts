@@ -4,9 +4,9 @@ import type { NodeCredential } from "@samsa/client/connections";
 import type { SchemaReader, SharedContext, SignedInUser } from "@samsa/console/server";
 import { createRealWorld, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
-import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
+import { RegistryApi, RegistryError, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import { textWriter } from "@samsa/registry/text-writer";
-import { readSchemaPrefix } from "@samsa/registry/value-text";
+import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { isLoopback } from "../../http-security/open-listener.ts";
 import { forwardedHeaders } from "./forwarded-headers.ts";
@@ -44,6 +44,11 @@ export function schemaReaders(
   return { schemasFor: (user) => schemaReader(registryOptionsFor(options, user)) };
 }
 
+/** Samsa's registry reports a schema that the user may not read as missing, and Confluent's as forbidden. */
+function ignoreForbidden(error: unknown): void {
+  if (!RegistryError.is(error) || !String(error.code).startsWith("403")) throw error;
+}
+
 function schemaReader(options: RegistryOptions): SchemaReader {
   const type = new Registry(options).value({ exactNumbers: true });
   const api = new RegistryApi(
@@ -73,9 +78,11 @@ function schemaReader(options: RegistryOptions): SchemaReader {
       throw new KafkaError("BAD_VALUE", `The registry has no schema ${subject}.`);
     },
     prepare(bytes, origin) {
-      const preparing = type.prepare?.(bytes, origin);
-      // What the registry refuses is shown as bytes.
-      return preparing && Promise.allSettled([preparing, findName(bytes, origin)]);
+      // IDs start at 1. A topic with small 64-bit keys can then be searched while the registry is down.
+      if (bytes.length === 8 && hasSchema(bytes, origin) && readSchemaPrefix(bytes, origin).key === 0) return undefined;
+      const preparing = type.prepare?.(bytes, origin)?.catch(ignoreForbidden);
+      // Without its subject, a schema is shown by its ID.
+      return preparing && Promise.all([preparing, findName(bytes, origin).catch(() => {})]);
     },
     read(bytes, origin) {
       try {
