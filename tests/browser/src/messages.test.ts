@@ -196,6 +196,43 @@ test("invalid JSON is flagged before it is produced", async () => {
   await page.close();
 });
 
+test("a record is written or copied once after a double click, and while Enter is held", async () => {
+  await createTopic("clicked", 1);
+  await createTopic("clicked-copies", 1);
+  const endOf = async (topic: string) =>
+    (await kafka.admin().records.offsets([{ topic, partition: 0 }], "latest"))[0]?.offset;
+  const page = await openPage("/topics/clicked");
+  const write = page.getByRole("button", { name: "Write", exact: true });
+  const idle = () => write.and(page.locator(":enabled")).waitFor();
+  // A quick write has ended before the second click, or before the key repeats.
+  const doubleClick = async () => {
+    for (const clickCount of [1, 2]) {
+      await write.hover();
+      await page.mouse.down({ clickCount });
+      await page.mouse.up({ clickCount });
+      await idle();
+    }
+  };
+  const hold = async (field: string, keys: readonly string[]) => {
+    await page.getByRole(field === "Topic" ? "combobox" : "textbox", { name: field, exact: true }).focus();
+    for (const key of keys) {
+      await page.keyboard.down(key);
+      await idle();
+    }
+    for (const key of new Set(keys)) await page.keyboard.up(key);
+  };
+  await page.getByRole("button", { name: "Write a record" }).click();
+  await doubleClick();
+  await hold("Value", ["Control", "Enter", "Enter"]);
+  await hold("Topic", ["Enter", "Enter"]);
+  await page.getByRole("button", { name: "Close", exact: true }).click();
+  await page.getByRole("button", { name: "Copy to a topic" }).click();
+  await page.getByRole("combobox", { name: "Topic" }).fill("clicked-copies");
+  await doubleClick();
+  assert.deepEqual([await endOf("clicked"), await endOf("clicked-copies")], [3, 3]);
+  await page.close();
+});
+
 test("messages are copied to another topic with their keys and headers, and the copy can be cancelled", async () => {
   await createTopic("dead-letters", 1);
   await createTopic("repaired", 3);

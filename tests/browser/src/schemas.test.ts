@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
+import { bytes } from "@samsa/client";
 import { startDaemon } from "@samsa/interop-tests/processes";
 import { freePorts, samsaCommand } from "@samsa/interop-tests/targets";
 import { Registry } from "@samsa/registry";
@@ -90,4 +91,33 @@ test("a message is edited as JSON and produced with its schema", async () => {
     assert.deepEqual({ ...(read as object) }, { id: 4, state: "PAID" });
     break;
   }
+});
+
+test("a resent key or value that was not edited keeps its bytes after its subject got a new version", async () => {
+  const registry = new Registry({ url });
+  const keyWith = (more: readonly object[]) =>
+    registry.avro("orders-key", { type: "record", name: "Key", fields: [{ name: "order", type: "long" }, ...more] });
+  const key = await keyWith([]);
+  const { offset } = await kafka.producer({ key, value: order }).send("orders", {
+    key: { order: 5 },
+    value: { id: 5, state: "OPEN" },
+  });
+  await keyWith([{ name: "region", type: "string", default: "" }]);
+  const page = await openPage("/topics/orders");
+  await page.getByText('{"id":5,"state":"OPEN"}').click();
+  await page.getByRole("button", { name: "Edit and resend" }).click();
+  await page.getByRole("textbox", { name: "Value", exact: true }).fill('{"id":5,"state":"PAID"}');
+  await page.keyboard.press("Control+Enter");
+  await page.getByText(`It has offset ${offset + 1}`).waitFor();
+  const hexKeyAt = async (at: number) => {
+    const partitions = [{ topic: "orders", partition: 0, offset: at }];
+    for await (const record of kafka.consumer({ partitions, key: bytes, value: bytes }))
+      return Buffer.from(record.key ?? []).toString("hex");
+    return assert.fail();
+  };
+  const original = await hexKeyAt(offset);
+  assert.equal(await hexKeyAt(offset + 1), original);
+  await page.getByRole("combobox", { name: "Key is" }).selectOption("Hex");
+  assert.equal(await page.getByRole("textbox", { name: "Key", exact: true }).inputValue(), original);
+  await page.close();
 });

@@ -1,5 +1,5 @@
 /** A modal dialog. Escape, or a click outside, closes it without a change. */
-import { type ReactNode, useEffect, useId, useRef } from "react";
+import { type KeyboardEvent, type MouseEvent, type ReactNode, useEffect, useId, useRef } from "react";
 
 interface DialogProps {
   readonly title: string;
@@ -23,6 +23,8 @@ export function Dialog({ title, close, children }: DialogProps) {
       aria-labelledby={titleId}
       onClose={close}
       onClick={({ target }) => target === element.current && close()}
+      onClickCapture={ignoreSecondSubmitClick}
+      onKeyDownCapture={ignoreHeldEnter}
     >
       <div className="dialog">
         <h2 id={titleId}>{title}</h2>
@@ -30,4 +32,16 @@ export function Dialog({ title, close, children }: DialogProps) {
       </div>
     </dialog>
   );
+}
+
+/** A quick write has ended before the second click of a double click, so its button is enabled again. */
+function ignoreSecondSubmitClick(event: MouseEvent): void {
+  if (event.detail > 1 && (event.target as Element).closest('button[type="submit"]') !== null) event.preventDefault();
+}
+
+function ignoreHeldEnter(event: KeyboardEvent): void {
+  const isLineFeed = event.target instanceof HTMLTextAreaElement && !event.ctrlKey && !event.metaKey;
+  if (!event.repeat || event.key !== "Enter" || isLineFeed) return;
+  event.preventDefault();
+  event.stopPropagation();
 }

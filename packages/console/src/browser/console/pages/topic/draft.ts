@@ -8,6 +8,8 @@ export interface DraftPart {
   /** Null is a missing value, unlike an empty text. With a schema, the text is JSON. */
   readonly kind: "text" | "hex" | "null" | "schema";
   readonly text: string;
+  /** The stored form of a part that was decoded by its schema, until it is edited. */
+  readonly original?: DraftPart;
 }
 
 export interface Draft {
@@ -39,6 +41,19 @@ export function draftFromSchemaValue(bytes: BytesPreview | null, headers: readon
   const text = bytes?.bySchema?.text;
   if (text === undefined || headers.some(({ name }) => /^__(key|value)_schema_id$/.test(name))) return undefined;
   return findJsonError(text) === undefined ? { kind: "schema", text } : undefined;
+}
+
+/**
+ * The topic's latest schema can encode the same JSON as other bytes, and so as another key. A 64-bit integer can also
+ * look like a value with a schema.
+ */
+export function withOriginalBytes(draft: Draft): Draft {
+  return { ...draft, key: draft.key.original ?? draft.key, value: draft.value.original ?? draft.value };
+}
+
+/** Hex shows the stored bytes of a decoded part that was not edited. */
+export function withKind({ text, original }: DraftPart, kind: DraftPart["kind"]): DraftPart {
+  return original?.kind === kind ? original : { kind, text };
 }
 
 /** Returns the mistake in a text that looks like JSON: it begins with an object or a list. */

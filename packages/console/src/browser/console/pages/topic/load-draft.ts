@@ -5,8 +5,17 @@ import { type Draft, type DraftPart, draftFromSchemaValue, draftPart } from "./d
 import { recordAddress } from "./record-address.ts";
 import { bytesOf } from "./value-kinds.ts";
 
+/** The server truncates longer names, and appends an ellipsis. */
+const headerNameMax = 256;
+
 export async function loadDraft(topic: string, record: RecordDto): Promise<Draft> {
   if (record.headerCount > record.headers.length) throw new Error("The record has too many headers to be edited here.");
+  if (record.headers.some(({ name }) => name.length > headerNameMax))
+    throw new Error("The record has a header whose name is too long to be edited here.");
+  const decoded = (bytes: BytesPreview | null, original: DraftPart): DraftPart => {
+    const part = draftFromSchemaValue(bytes, record.headers);
+    return part === undefined ? original : { ...part, original };
+  };
   const address = recordAddress(topic, record);
   const [key, value, ...headers] = await Promise.all([
     load(`${address}/key`, record.key),
@@ -15,8 +24,8 @@ export async function loadDraft(topic: string, record: RecordDto): Promise<Draft
   ]);
   return {
     partition: record.partition,
-    key: draftFromSchemaValue(record.key, record.headers) ?? key,
-    value: draftFromSchemaValue(record.value, record.headers) ?? value,
+    key: decoded(record.key, key),
+    value: decoded(record.value, value),
     headers: record.headers.map(({ name }, at) => ({ name, value: headers[at] ?? draftPart(null) })),
   };
 }

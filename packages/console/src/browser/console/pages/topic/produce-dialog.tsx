@@ -6,7 +6,16 @@ import { ClusterCommand, useConsole } from "../../parts/cluster-command.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { formatRecordLocation, type RecordLocation } from "./address.ts";
-import { commandOf, type Draft, type DraftPart, emptyDraft, encodedPart, validationErrorIn } from "./draft.ts";
+import {
+  commandOf,
+  type Draft,
+  type DraftPart,
+  emptyDraft,
+  encodedPart,
+  validationErrorIn,
+  withKind,
+  withOriginalBytes,
+} from "./draft.ts";
 import { TopicField } from "./topic-field.tsx";
 
 interface ProduceDialogProps {
@@ -36,6 +45,8 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
   const command = commandOf(draft, to);
   const send = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
+    // Ctrl+Enter also submits while the button is disabled.
+    if (isSending) return;
     setError(undefined);
     setWritten(undefined);
     if (validationError !== undefined && !isWarned) {
@@ -46,7 +57,8 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
     }
     setSending(true);
     try {
-      setWritten({ ...(await callApi("produceRecord", inputOf(to, draft))), topic: to });
+      const input = inputOf(to, to === topic ? withOriginalBytes(draft) : draft);
+      setWritten({ ...(await callApi("produceRecord", input)), topic: to });
     } catch (refused) {
       setError(Error.isError(refused) ? refused : new Error(String(refused)));
     }
@@ -163,7 +175,7 @@ function PartField({ name, part, rows, field, change }: PartFieldProps) {
           className="field small"
           aria-label={`${name} is`}
           value={part.kind}
-          onChange={({ currentTarget }) => change({ ...part, kind: currentTarget.value as DraftPart["kind"] })}
+          onChange={({ currentTarget }) => change(withKind(part, currentTarget.value as DraftPart["kind"]))}
         >
           <option value="text">Text</option>
           <option value="hex">Hex</option>
