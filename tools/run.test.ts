@@ -74,7 +74,7 @@ class Start {
   readonly #ended: Promise<number | null>;
 
   constructor(directory: string) {
-    const path = `${join(directory, "bin")}${delimiter}${process.env["PATH"]}`;
+    const path = `${join(directory, "bin")}${delimiter}${process.env.PATH}`;
     const child = spawn(process.execPath, [join(directory, "tools/run.mjs"), "hello.mjs"], {
       env: { ...process.env, PATH: path },
     });
