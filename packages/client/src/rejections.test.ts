@@ -14,6 +14,7 @@ const throwing: ReadonlySet<string> = new Set([
   "shareConsumer",
   "partitionReader",
   "fencedWriter",
+  "limitedProducer",
   "groupMember",
   "statistics",
   "batches",
