@@ -15,6 +15,7 @@ const throwing: ReadonlySet<string> = new Set([
   "partitionReader",
   "fencedWriter",
   "limitedProducer",
+  "consumerContext",
   "groupMember",
   "statistics",
   "batches",
