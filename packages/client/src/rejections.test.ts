@@ -16,6 +16,7 @@ const throwing: ReadonlySet<string> = new Set([
   "fencedWriter",
   "limitedProducer",
   "consumerContext",
+  "sendUnit",
   "groupMember",
   "statistics",
   "batches",
