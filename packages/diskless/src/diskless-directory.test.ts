@@ -154,6 +154,32 @@ simulated("a restore and a start that fails its checks fence nobody", async (clu
   await appendText(directory, "log", "b");
 });
 
+simulated("a start whose packs are replaced during each download checks no incomplete files", async (cluster) => {
+  const busy = await cluster.open("a");
+  const { files, clock, random } = busy.world;
+  const rewrite = async (): Promise<void> => {
+    await files.replace(`${testPath}/log`, random.bytes(1000));
+    await whenStored(busy);
+    await sleep(clock, 1000);
+  };
+  await appendText(busy, "meta.properties", "version=1");
+  while (cluster.keys("packs/").length === 0) await rewrite();
+  let checked: Map<string, string> | undefined;
+  cluster.wrap = (store) => ({
+    ...store,
+    async get(key, range) {
+      while (checked === undefined && cluster.bucket.objects.get(key)?.includes('"kind":"pack"')) await rewrite();
+      return store.get(key, range);
+    },
+  });
+  const beforeFence = async (): Promise<void> => {
+    checked = contentOfDirectory(cluster.simulation.world("b").files);
+  };
+  const successor = await cluster.open("b", { beforeFence });
+  assert.deepEqual(checked, new Map());
+  assert.equal(contentOfDirectory(successor.world.files).get("meta.properties"), "version=1");
+});
+
 simulated("while the store is away appends are refused and writers wait; then all continues", async (cluster) => {
   const directory = await cluster.open("a");
   const { journal, clock, files } = directory.world;
@@ -318,6 +344,7 @@ for (const damage of ["removed", "emptied"]) {
     assert.throws(() => file.sizeNow(), /another program/);
     await assert.rejects(file.size(), /another program/);
     assert.throws(() => file.readNow(target, 0), /another program/);
+    assert.throws(() => file.readCached(target, 0), /another program/);
     assert.match(String(await new Promise((resolve) => file.read(target, 0, resolve))), /another program/);
     for (let count = 0; count < 8; count++) {
       await appendText(directory, "other", "a");

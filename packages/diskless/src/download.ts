@@ -97,11 +97,19 @@ export class Download implements JournalPosition {
     const total = Object.values(checkpoint.packs).reduce((sum, size) => sum + size, 0);
     let loaded = 0;
     const packs = readAhead([...byPack.keys()], packsInFlightMax, (name) => this.#store.readPack(name));
-    for await (const { header, body } of packs) {
-      for (const [path, [position, length, , from]] of byPack.get(header.name) ?? [])
-        this.#write(path, body.subarray(from, from + length), position);
-      loaded += body.length;
-      this.#logProgress(`${readableSize(loaded)} of ${readableSize(total)} of the checkpoint`);
+    try {
+      for await (const { header, body } of packs) {
+        for (const [path, [position, length, , from]] of byPack.get(header.name) ?? [])
+          this.#write(path, body.subarray(from, from + length), position);
+        byPack.delete(header.name);
+        loaded += body.length;
+        this.#logProgress(`${readableSize(loaded)} of ${readableSize(total)} of the checkpoint`);
+      }
+    } catch (error) {
+      // The checks before the fence may still follow, and would take the zeros in these files for their content.
+      const incomplete = new Set([...byPack.values()].flat().map(([path]) => path));
+      if (error instanceof DisklessError) for (const path of incomplete) await this.#apply(["remove", path]);
+      throw error;
     }
     this.checkpoint = checkpoint;
     this.last = { number: checkpoint.number, fence: 0 };

@@ -230,6 +230,7 @@ class JournaledFile implements File {
   }
 
   readCached(target: Buffer, position: number): number | undefined {
+    this.#checkSize();
     return this.#file.readCached(target, position);
   }
 

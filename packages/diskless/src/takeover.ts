@@ -16,7 +16,10 @@ const downloadsBeforeFenceMax = 2;
 export interface TakeoverOptions {
   readonly store: JournalStore;
   readonly directory: CacheDirectory;
-  /** The last check before the predecessor is fenced. The directory has a recent state, unless the journal is new. */
+  /**
+   * The last check before the predecessor is fenced. The directory has a recent state, unless the journal is new. It
+   * lacks files if the predecessor has deleted their packs during the download.
+   */
   readonly beforeFence: () => Promise<void>;
 }
 
