@@ -47,7 +47,7 @@ export class FollowerPartition {
   readonly #options: FollowerPartitionOptions;
   /** Work that takes longer than an append is in progress; the other partitions are fetched meanwhile. */
   #isBusy = false;
-  /** The log was empty in this leader epoch, and has not been in sync since. */
+  /** The log was empty in this leader epoch, and has not been in sync since, except during its restore. */
   #isNewCopy = false;
   /** The log end offset at the last flush of a new replica. */
   #flushedOffset = 0;
@@ -164,7 +164,9 @@ export class FollowerPartition {
       this.partition.followed({ bytes: isDiskFull ? 0 : batches.length, highWatermark: Number(highWatermark) });
       this.recordsBehind = Math.max(0, Number(highWatermark) - log.logEndOffset);
       // A leader of Apache Kafka keeps no tombstones for a replica that falls behind later.
-      if (this.recordsBehind === 0 && this.partition.isInSync(this.#options.nodeId)) this.#isNewCopy = false;
+      const isCaughtUp = this.recordsBehind === 0 && this.partition.isInSync(this.#options.nodeId);
+      // A restore appends compacted batches above the high watermark, so in-sync replicas get missing offsets too.
+      if (isCaughtUp && !log.config.isBeingRestored) this.#isNewCopy = false;
       if (logStartOffset > log.logStartOffset) await log.incrementLogStartOffset(Number(logStartOffset));
       return refusal;
     });

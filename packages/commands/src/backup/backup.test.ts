@@ -455,3 +455,25 @@ test("a user who cannot see a topic gets an error instead of a backup without it
   ]);
   assert.match(await cluster.refusal("backup", newLocation()), /hidden.*TOPIC_AUTHORIZATION_FAILED/);
 });
+
+test("followers stay in sync while a compacted partition that needs several fetches is restored", async () => {
+  const url = newLocation();
+  await using cluster = await startCluster();
+  await using _second = await startSecondBroker(cluster);
+  await cluster.admin.topics.create([
+    { name: "t", assignments: [[1, 2]], configs: { "cleanup.policy": "compact", "min.insync.replicas": "2" } },
+  ]);
+  await cluster.json("backup", url);
+  const records = [{ timestamp: Date.now(), key: Buffer.from("k"), value: Buffer.alloc(600_000) }];
+  const batches = Buffer.concat([0, 10, 20].map((baseOffset) => buildRecordBatch({ records, baseOffset })));
+  await rewrite(cluster.kafka, url, async (manifest, location) => {
+    const topic = manifest.topics[0] ?? assert.fail();
+    const object = await location.writeRecords(manifest, { topicId: topic.id, partition: 0, endOffset: 21 }, batches);
+    const partitions = [{ startOffset: 0, endOffset: 21, lastBatch: "", objects: [object] }];
+    return { topics: [{ ...topic, name: "compacted", partitions }] };
+  });
+  await cluster.json("restore", url, "--timeout", "5000");
+  const restored = (await cluster.admin.topics.list()).find(({ name }) => name === "compacted");
+  assert.equal(restored?.partitions[0]?.inSyncReplicas.length, 2);
+  assert.equal((await cluster.read("compacted")).batches.length, 3);
+});
