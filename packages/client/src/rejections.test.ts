@@ -16,7 +16,6 @@ const throwing: ReadonlySet<string> = new Set([
   "fencedWriter",
   "limitedProducer",
   "consumerContext",
-  "sendUnit",
   "groupMember",
   "statistics",
   "batches",

@@ -128,12 +128,12 @@ export class FollowerPartition {
 
   /**
    * The next fetch may complete the reassignment, and this replica may lead then. A power failure must not take records
-   * that were durable on the old one. A failed flush fails the log, which ends the fetches.
+   * that were durable on the old one. A failed flush fails the log, except on a full disk; then it is retried.
    */
   async #flushCopy(): Promise<void> {
     const { log } = this.partition;
-    await new Promise((resolve) => log.flush(resolve));
-    this.#flushedOffset = log.logEndOffset;
+    const error = await new Promise((resolve) => log.flush(resolve));
+    if (error === undefined) this.#flushedOffset = log.logEndOffset;
   }
 
   /** The removed records may have been tombstones or transaction markers for records in this log. */

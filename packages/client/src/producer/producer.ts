@@ -172,7 +172,12 @@ export class Producer<Key, Value> {
    * limits the memory. A producer uses either this or `send`.
    * @internal
    */
-  sendUnit(topic: TopicInfo, partition: number, records: readonly UnitRecord[], own: BatchSettings): Promise<SentUnit> {
+  async sendUnit(
+    topic: TopicInfo,
+    partition: number,
+    records: readonly UnitRecord[],
+    own: BatchSettings,
+  ): Promise<SentUnit> {
     this.#checkSending(undefined);
     const { failure } = this.#transactions;
     if (failure !== undefined) throw failure.error;
