@@ -46,8 +46,11 @@ export interface SchemaReader {
   prepare(bytes: Buffer, origin?: RecordOrigin): Promise<unknown> | undefined;
   /** Returns undefined if the bytes name no known schema. */
   read(bytes: Buffer, origin?: RecordOrigin): SchemaDecodedValue | undefined;
-  /** Encodes JSON with the newest schema of the subject. Rejects with KafkaError if it does not match. */
-  write(subject: string, json: string): Promise<Buffer>;
+  /**
+   * Encodes JSON with the newest schema of the subject. Rejects with KafkaError if it does not match. `original` is the
+   * stored value whose JSON was edited.
+   */
+  write(subject: string, json: string, original?: Buffer): Promise<Buffer>;
 }
 
 /** A connector as the page lists it. */

@@ -7,12 +7,12 @@ import { avroOfJson } from "./avro/avro-json.ts";
 import { protobufOfJson } from "./protobuf/protobuf-json.ts";
 
 /** The function throws if the text is not JSON. The encoder checks the value. */
-export function textParser(source: SchemaSource): (text: string) => unknown {
+export function textParser(source: SchemaSource, messageName?: string): (text: string) => unknown {
   if (source.schemaType === "JSON") return parseExactJson;
   if (source.schemaType === "AVRO") {
     const { type } = parseAvro(source, { isStored: true });
     return (text) => avroOfJson(type, parseJson(text));
   }
-  const message = messageNamed(parseProtobuf(source), undefined);
+  const message = messageNamed(parseProtobuf(source), messageName);
   return (text) => protobufOfJson(message, parseJson(text));
 }

@@ -9,8 +9,11 @@ import { partitionsOf } from "../records/partitions-of.ts";
 const requestBytesMax = 16 * 1024 * 1024;
 
 const bytesSchema = Type.Union([Type.String(), Type.Null()]);
-/** JSON is encoded with the topic's newest schema. */
-const partSchema = Type.Union([...bytesSchema.anyOf, Type.Object({ json: Type.String() })]);
+/** JSON is encoded with the topic's newest schema. `original` is the stored value whose JSON was edited. */
+const partSchema = Type.Union([
+  ...bytesSchema.anyOf,
+  Type.Object({ json: Type.String(), original: Type.Optional(bytesSchema) }),
+]);
 
 export const produceRecord = operation({
   access: "write",
@@ -27,10 +30,16 @@ export const produceRecord = operation({
   async handle(context, { topic, partition, key, value, headers }) {
     // Fails immediately if the topic does not exist; a producer would wait for it.
     await partitionsOf(context, topic);
+    // Consumers prefer a schema in a header to the one at the start of the bytes.
+    const staleHeaders = Object.entries({ __key_schema_id: key, __value_schema_id: value })
+      .filter(([, part]) => part !== null && typeof part === "object")
+      .map(([name]) => name);
     const record = {
       key: await encoded(context, key, { topic, part: "key" }),
       value: await encoded(context, value, { topic, part: "value" }),
-      headers: headers.map((header) => ({ key: header.name, value: bytesOf(header.value, `header ${header.name}`) })),
+      headers: headers
+        .filter(({ name }) => !staleHeaders.includes(name))
+        .map((header) => ({ key: header.name, value: bytesOf(header.value, `header ${header.name}`) })),
       ...(partition !== undefined && { partition }),
     };
     const producer = context.kafka.producer({ requestBytesMax });
@@ -50,7 +59,7 @@ async function encoded(
 ): Promise<Buffer | null> {
   if (given === null || typeof given === "string") return bytesOf(given, part);
   if (schemas === undefined) throw new KafkaError("BAD_VALUE", "This console has no schema registry.");
-  return schemas.write(`${topic}-${part}`, given.json);
+  return schemas.write(`${topic}-${part}`, given.json, bytesOf(given.original ?? null, part) ?? undefined);
 }
 
 function bytesOf(base64: string | null, what: string): Buffer | null {

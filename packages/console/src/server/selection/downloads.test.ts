@@ -185,3 +185,27 @@ test("an export of records with schemas", async (context) => {
       assert.equal((await exportWithRegistry(undefined, query)).json().valueEncoding, "base64");
   });
 });
+
+test("a value that is produced as JSON loses the header that names its previous schema", async (context) => {
+  const schemas: SchemaReader = {
+    prepare: () => undefined,
+    read: () => undefined,
+    write: async (_, json, original) => Buffer.from(`${json} was ${original}`),
+  };
+  const own = await createConsoleServer({
+    context: { ...running.context, schemas },
+    pagesDirectory: import.meta.dirname,
+  });
+  context.after(() => own.close());
+  const headers = ["__key_schema_id", "__value_schema_id"].map((name) => ({ name, value: null }));
+  const response = await own.inject({
+    ...{ method: "POST", url: "/api/produceRecord", headers: { host: "localhost", origin: "http://localhost" } },
+    payload: { topic: "typed", key: "", value: { json: "2", original: btoa("1") }, headers },
+  } as const);
+  const from = [{ partition: 0, offset: response.json().result.offset }];
+  const saved = (await exported({ topic: "typed", format: "jsonl", from })).json();
+  assert.deepEqual(
+    [saved.value, saved.headers],
+    ["2 was 1", [{ name: "__key_schema_id", value: null, encoding: "null" }]],
+  );
+});

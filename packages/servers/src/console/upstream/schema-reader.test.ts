@@ -31,3 +31,41 @@ test("preparing a value rejects if the registry refuses the login, but not for a
   await schemas.prepare(bytes);
   assert.equal(schemas.read(bytes), undefined);
 });
+
+test("an edited value", async (context) => {
+  const registry = new FakeRegistry();
+  const port = await registry.listen(createRealWorld({ logger: silentLogger }));
+  context.after(() => registry.close());
+  const schemas = schemaReaders({ url: `http://127.0.0.1:${port}` }, false).schemas ?? assert.fail();
+  const addProtobuf = (subject: string, messages: string) =>
+    registry.add(subject, `syntax = "proto3"; package shop; ${messages}`, { schemaType: "PROTOBUF" });
+  const writeEdited = async (subject: string, json: string, id: number, hex: string) => {
+    const original = Buffer.concat([Buffer.of(0, 0, 0, 0, id), Buffer.from(hex, "hex")]);
+    return (await schemas.write(subject, json, original)).toString("hex", 5);
+  };
+  const [created, cancelled] = ["message Created { string id = 1; }", "message Cancelled { string id = 1; }"];
+  const events = addProtobuf("events-value", created + cancelled);
+
+  await context.test("keeps its Protobuf message, also if the latest schema has it at another index", async () => {
+    assert.equal(await writeEdited("events-value", '{"id":"b"}', events, "02020a0161"), "02020a0162");
+    addProtobuf("events-value", cancelled + created);
+    assert.equal(await writeEdited("events-value", '{"id":"b"}', events, "000a0161"), "02020a0162");
+  });
+
+  await context.test("gets the first message of a subject without its own only if it was a first message", async () => {
+    addProtobuf("others-value", "message Other { string id = 1; }");
+    assert.equal(await writeEdited("others-value", '{"id":"b"}', events, "000a0161"), "000a0162");
+    await assert.rejects(writeEdited("others-value", '{"id":"b"}', events, "02020a0161"), /no message shop.Cancelled/);
+  });
+
+  await context.test("is refused if it has Protobuf fields that its schema lacks", async () => {
+    await assert.rejects(writeEdited("events-value", '{"id":"b"}', events, "000a01611005"), /would be lost/);
+  });
+
+  await context.test("is refused if JSON would turn the bytes of an Avro union into a string", async () => {
+    const fields = [{ name: "a", type: ["string", "bytes"] }];
+    const id = registry.add("unions-value", JSON.stringify({ type: "record", name: "R", fields }));
+    assert.equal(await writeEdited("unions-value", '{"a":"b"}', id, "000261"), "000262");
+    await assert.rejects(writeEdited("unions-value", '{"a":"YQ=="}', id, "020261"), /would change/);
+  });
+});

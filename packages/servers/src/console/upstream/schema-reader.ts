@@ -67,9 +67,9 @@ function schemaReader(options: RegistryOptions): SchemaReader {
   }
 
   return {
-    async write(subject, json) {
+    async write(subject, json, original) {
       try {
-        const write = await textWriter(options, subject);
+        const write = await textWriter(options, subject, original);
         if (write !== undefined) return write(json);
       } catch (error) {
         const reason = messageOf(error);

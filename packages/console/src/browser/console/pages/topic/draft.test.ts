@@ -1,7 +1,17 @@
 /** A record that is written on the page arrives unchanged. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { commandOf, type Draft, draftFromSchemaValue, draftPart, emptyDraft, encodedPart } from "./draft.ts";
+import {
+  applyTextAreaEdit,
+  commandOf,
+  type Draft,
+  draftFromSchemaValue,
+  draftPart,
+  emptyDraft,
+  encodedPart,
+  withKind,
+  withOriginalBytes,
+} from "./draft.ts";
 
 const text = (value: string) => ({ kind: "text", text: value }) as const;
 
@@ -51,4 +61,20 @@ test("the produce form loads a value with a schema as JSON, unless it is truncat
   assert.equal(draftFromSchemaValue(shown('{"id":7'), []), undefined);
   assert.equal(draftFromSchemaValue(shown('{"id":7}'), [{ name: "__value_schema_id", value: null }]), undefined);
   assert.equal(draftFromSchemaValue({ base64: "YQ==", size: 1 }, []), undefined);
+});
+
+test("an edit in a text area keeps the carriage returns of the text", () => {
+  assert.equal(applyTextAreaEdit("MSH|1\rPID|2\r", "MSH|1\nPID|3\n"), "MSH|1\rPID|3\r");
+  assert.equal(applyTextAreaEdit("😀\r\nb\nc\rd", "😀\nB\nc\nd"), "😀\r\nB\nc\rd");
+  assert.equal(applyTextAreaEdit("a\r\nb", "a\n\nb"), "a\r\n\r\nb");
+  assert.equal(applyTextAreaEdit("a\r\nb\r\n", "ab\n"), "ab\r\n");
+  assert.equal(applyTextAreaEdit("a\r\nb", ""), "");
+});
+
+test("a key with a schema keeps its bytes after its type was changed and changed back", () => {
+  const original = { kind: "hex", text: "00000000010a" } as const;
+  const loaded: Draft = { ...emptyDraft, key: { kind: "schema", text: "5", original } };
+  const key = withKind(withKind(loaded.key, "text"), "schema");
+  assert.equal(withOriginalBytes({ ...loaded, key }, loaded).key, original);
+  assert.equal(withOriginalBytes({ ...loaded, key: { ...key, text: "6" } }, loaded).key.text, "6");
 });

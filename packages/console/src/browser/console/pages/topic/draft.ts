@@ -45,10 +45,30 @@ export function draftFromSchemaValue(bytes: BytesPreview | null, headers: readon
 
 /**
  * The topic's latest schema can encode the same JSON as other bytes, and so as another key. A 64-bit integer can also
- * look like a value with a schema.
+ * look like a value with a schema. A part counts as unedited if an edit was undone.
  */
-export function withOriginalBytes(draft: Draft): Draft {
-  return { ...draft, key: draft.key.original ?? draft.key, value: draft.value.original ?? draft.value };
+export function withOriginalBytes(draft: Draft, loaded: Draft): Draft {
+  const restored = (part: DraftPart, { kind, text, original }: DraftPart): DraftPart =>
+    part.kind === kind && part.text === text ? (original ?? part) : part;
+  return { ...draft, key: restored(draft.key, loaded.key), value: restored(draft.value, loaded.value) };
+}
+
+/** The text as a text area has it: each CR and CRLF is a line feed. */
+export function withLineFeeds(text: string): string {
+  return text.replaceAll(/\r\n?/g, "\n");
+}
+
+/** Applies an edit in a text area to the text. Other line breaks stay as they are, and new ones are like the first. */
+export function applyTextAreaEdit(text: string, edited: string): string {
+  if (!text.includes("\r")) return edited;
+  const shown = withLineFeeds(text);
+  const sameMax = Math.min(shown.length, edited.length);
+  let [head, tail] = [0, 0];
+  while (head < sameMax && shown[head] === edited[head]) head++;
+  while (head + tail < sameMax && shown.at(-1 - tail) === edited.at(-1 - tail)) tail++;
+  const characters = text.match(/\r\n|./gs) ?? [];
+  const inserted = edited.slice(head, edited.length - tail).replaceAll("\n", /\r\n?|\n/.exec(text)?.[0] ?? "\n");
+  return characters.slice(0, head).join("") + inserted + characters.slice(characters.length - tail).join("");
 }
 
 /** Hex shows the stored bytes of a decoded part that was not edited. */

@@ -7,6 +7,7 @@ import { Dialog } from "../../parts/dialog.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { formatRecordLocation, type RecordLocation } from "./address.ts";
 import {
+  applyTextAreaEdit,
   commandOf,
   type Draft,
   type DraftPart,
@@ -14,6 +15,7 @@ import {
   encodedPart,
   validationErrorIn,
   withKind,
+  withLineFeeds,
   withOriginalBytes,
 } from "./draft.ts";
 import { TopicField } from "./topic-field.tsx";
@@ -57,7 +59,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
     }
     setSending(true);
     try {
-      const input = inputOf(to, to === topic ? withOriginalBytes(draft) : draft);
+      const input = inputOf(to, to === topic ? withOriginalBytes(draft, given) : draft, given);
       setWritten({ ...(await callApi("produceRecord", input)), topic: to });
     } catch (refused) {
       setError(Error.isError(refused) ? refused : new Error(String(refused)));
@@ -139,12 +141,17 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
   );
 }
 
-function inputOf(topic: string, { partition, key, value, headers }: Draft) {
+function inputOf(topic: string, { partition, key, value, headers }: Draft, loaded: Draft) {
+  const partOf = (name: "key" | "value", part: DraftPart) => {
+    const { original } = loaded[name];
+    if (part.kind !== "schema") return encoded(name, part);
+    return { json: part.text, original: original === undefined ? null : encoded(name, original) };
+  };
   return {
     topic,
     ...(partition !== undefined && { partition }),
-    key: key.kind === "schema" ? { json: key.text } : encoded("key", key),
-    value: value.kind === "schema" ? { json: value.text } : encoded("value", value),
+    key: partOf("key", key),
+    value: partOf("value", value),
     headers: headers.map((header) => ({ name: header.name, value: encoded(`header ${header.name}`, header.value) })),
   };
 }
@@ -190,8 +197,10 @@ function PartField({ name, part, rows, field, change }: PartFieldProps) {
         rows={rows}
         spellCheck={false}
         placeholder={isNull ? "null" : "empty"}
-        value={isNull ? "" : part.text}
-        onChange={({ currentTarget: { value: text } }) => change({ kind: isNull ? "text" : part.kind, text })}
+        value={isNull ? "" : withLineFeeds(part.text)}
+        onChange={({ currentTarget: { value: text } }) =>
+          change(isNull ? { kind: "text", text } : { kind: part.kind, text: applyTextAreaEdit(part.text, text) })
+        }
       />
     </div>
   );
