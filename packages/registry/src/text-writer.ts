@@ -4,7 +4,7 @@ import { RegistryApi } from "./client/registry-api.ts";
 import { RegistryError } from "./client/registry-error.ts";
 import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
 import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
-import { editedMessageName, requireLosslessJson } from "./values/edited-value.ts";
+import { type EditValidator, editedMessageName, editValidator, requireLosslessJson } from "./values/edited-value.ts";
 import { schemaWriterOf } from "./values/schema-writer.ts";
 import { Slab } from "./values/slab.ts";
 import { textParser } from "./values/text-parser.ts";
@@ -35,15 +35,21 @@ export async function textWriter(
     throw error;
   }
   let message: string | undefined;
+  let validate: EditValidator | undefined;
   if (original !== undefined) {
     const { key, rest } = readSchemaPrefix(original, undefined);
     await store.load(key, { forMs: 0 });
     const { source } = store.get(key);
     requireLosslessJson(source, rest);
     message = editedMessageName(source, rest, stored.source);
+    validate = editValidator(source, rest, stored.source);
   }
   const { encoder, prefix } = schemaWriterOf(stored, { message });
   const parse = textParser(stored.source, message);
   const slab = new Slab();
-  return (text) => encoder.encode(parse(text), prefix, slab);
+  return (text) => {
+    const value = parse(text);
+    validate?.(text, value);
+    return encoder.encode(value, prefix, slab);
+  };
 }

@@ -1,9 +1,12 @@
 /** Keeps what the JSON of a stored value does not show, when that JSON is edited and encoded again. */
-import { printJson } from "@samsa/values";
+import { bufferOf, isUtf8, printJson } from "@samsa/values";
 import protobuf from "protobufjs";
 import { messageAt, messageNamed, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder, avroEncoder } from "./avro/avro-codec.ts";
+import { isBytes } from "./codec.ts";
+import { protobufDecoders } from "./protobuf/protobuf-codec.ts";
+import { lastReplacedText } from "./replaced-text.ts";
 import { Slab } from "./slab.ts";
 import { textParser } from "./text-parser.ts";
 import { decodeIndexes } from "./wire-format.ts";
@@ -40,6 +43,51 @@ function hasUnknownFields(source: SchemaSource, bytes: Buffer): boolean {
     return type.encode(type.decode(reader)).finish().length;
   };
   return encodedLength(false) > encodedLength(true);
+}
+
+/** `value` is the parsed `text`. */
+export type EditValidator = (text: string, value: unknown) => void;
+
+/** The function throws if the edit leaves a string or bytes as they are shown, but `target` would store other data. */
+export function editValidator(source: SchemaSource, bytes: Buffer, target: SchemaSource): EditValidator {
+  const isJson = source.schemaType === "JSON";
+  const original = isJson ? undefined : decodedValue(source, bytes);
+  const hasInvalidUtf8 = isJson ? !isUtf8(bytes) : lastReplacedText() !== undefined;
+  // Avro and Protobuf let a field change between bytes and string. In JSON Schema, bytes are always base64.
+  const wasBase64 = new Map<string, boolean>();
+  if (target.schemaType !== "JSON")
+    forEachText(original, "", (path, text, isBase64) => wasBase64.set(`${path} ${text}`, isBase64));
+  return (edited, value) => {
+    if (hasInvalidUtf8 && edited.includes("\ufffd"))
+      throw new Error(
+        "the original value has invalid UTF-8, shown as \ufffd. Replace that character, or edit it as hex.",
+      );
+    forEachText(value, "", (path, text, isBase64) => {
+      if (text === "" || wasBase64.get(`${path} ${text}`) !== !isBase64) return;
+      const name = path === "" ? "the value" : `the field ${path.slice(1)}`;
+      const change = isBase64 ? "was a string and is bytes" : "was bytes and is a string";
+      throw new Error(`${name} ${change} in the latest schema. Bytes are written in base64, so convert its text.`);
+    });
+  };
+}
+
+function decodedValue(source: SchemaSource, bytes: Buffer): unknown {
+  if (source.schemaType === "AVRO") return avroDecoder(source, undefined).decode(bytes, 0);
+  const { indexes, length } = decodeIndexes(bytes);
+  return protobufDecoders(source, undefined)(indexes).decode(bytes, length);
+}
+
+/** Visits strings, and bytes as base64. Paths have no array indexes, because an edit can move items. */
+function forEachText(
+  value: unknown,
+  path: string,
+  visit: (path: string, text: string, isBase64: boolean) => void,
+): void {
+  if (typeof value === "string") visit(path, value, false);
+  else if (isBytes(value)) visit(path, bufferOf(value).toString("base64"), true);
+  else if (typeof value === "object" && value !== null)
+    for (const [name, item] of Object.entries(value))
+      forEachText(item, Array.isArray(value) ? path : `${path}.${name}`, visit);
 }
 
 /**

@@ -68,4 +68,35 @@ test("an edited value", async (context) => {
     assert.equal(await writeEdited("unions-value", '{"a":"b"}', id, "000261"), "000262");
     await assert.rejects(writeEdited("unions-value", '{"a":"YQ=="}', id, "020261"), /would change/);
   });
+
+  const addAvro = (subject: string, type: unknown) =>
+    registry.add(subject, JSON.stringify({ type: "record", name: "R", fields: [{ name: "a", type }] }));
+
+  await context.test("with invalid UTF-8 is refused until the replacement character is removed", async () => {
+    const proto2 = 'syntax = "proto2"; message M { optional string a = 1; }';
+    const jsonHex = (hex: string) => `7b2261223a22${hex}227d`;
+    const cases = [
+      ["avro-value", addAvro("avro-value", "string"), "02e9", "06efbfbd"],
+      ["proto2-value", registry.add("proto2-value", proto2, { schemaType: "PROTOBUF" }), "000a01e9", "000a03efbfbd"],
+      ["json-value", registry.add("json-value", "{}", { schemaType: "JSON" }), jsonHex("e9"), jsonHex("efbfbd")],
+    ] as const;
+    for (const [subject, id, invalid, valid] of cases) {
+      await assert.rejects(writeEdited(subject, '{"a":"\ufffd"}', id, invalid), /invalid UTF-8/);
+      assert.match(await writeEdited(subject, '{"a":"é"}', id, invalid), /c3a9/);
+      assert.equal(await writeEdited(subject, '{"a":"\ufffd"}', id, valid), valid);
+    }
+  });
+
+  await context.test("is refused if an unedited field has changed between bytes and string", async () => {
+    const bytes = addAvro("promoted-value", { type: "array", items: "bytes" });
+    const string = addAvro("promoted-value", { type: "array", items: "string" });
+    await assert.rejects(writeEdited("promoted-value", '{"a":["x","YQ=="]}', bytes, "02026100"), /field a .*base64/);
+    assert.equal(await writeEdited("promoted-value", '{"a":["a"]}', bytes, "02026100"), "02026100");
+    addAvro("binary-value", { type: "array", items: "bytes" });
+    await assert.rejects(writeEdited("binary-value", '{"a":["abcd"]}', string, "02086162636400"), /field a .*base64/);
+    assert.equal(await writeEdited("binary-value", '{"a":["YQ=="]}', bytes, "02026100"), "02026100");
+    const message = addProtobuf("blobs-value", "message Blob { bytes a = 1; }");
+    addProtobuf("blobs-value", "message Blob { string a = 1; }");
+    await assert.rejects(writeEdited("blobs-value", '{"a":"YQ=="}', message, "000a0161"), /field a .*base64/);
+  });
 });

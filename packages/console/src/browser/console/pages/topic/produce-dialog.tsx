@@ -211,6 +211,8 @@ interface HeadersProps {
   readonly change: (headers: Draft["headers"]) => void;
 }
 
+const headerRowsMax = 4;
+
 function Headers({ headers, change }: HeadersProps) {
   return (
     <div className="produce-part">
@@ -224,14 +226,19 @@ function Headers({ headers, change }: HeadersProps) {
             value={name}
             onChange={({ currentTarget }) => change(headers.with(at, { name: currentTarget.value, value }))}
           />
-          <input
+          {value.kind === "hex" && <span className="quiet small">Hex</span>}
+          {/* An input would remove line breaks, such as those of a stack trace. */}
+          <textarea
             className="field"
             aria-label="Header's value"
+            rows={value.text.split(/\r\n?|\n/, headerRowsMax).length}
+            spellCheck={false}
             placeholder={value.kind === "null" ? "null" : "Value"}
-            value={value.text}
-            onChange={({ currentTarget: { value: text } }) =>
-              change(headers.with(at, { name, value: { kind: value.kind === "hex" ? "hex" : "text", text } }))
-            }
+            value={withLineFeeds(value.text)}
+            onChange={({ currentTarget }) => {
+              const text = applyTextAreaEdit(value.text, currentTarget.value);
+              change(headers.with(at, { name, value: { kind: value.kind === "hex" ? "hex" : "text", text } }));
+            }}
           />
           <button
             type="button"
