@@ -28,7 +28,7 @@ export interface CopyState {
   readonly start: number | undefined;
 }
 
-const followCode = { file: "packages/console/src/engine/value-commands.ts", name: "follow" };
+const followCode = { file: "packages/console/src/engine/value-commands.ts", name: "applyCommand" };
 
 export const copyChapter: Chapter<CopyState> = {
   cluster: { nodes: 1 },

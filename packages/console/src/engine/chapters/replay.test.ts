@@ -8,7 +8,7 @@ import { replayChapter } from "./replay.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(replayChapter, actions);
 
-test("the tutorial's replay chapter shows the state at every earlier offset of the log", async () => {
+test("the introduction's replay chapter shows the state at every earlier offset of the log", async () => {
   const { last } = await play(["look", "3"], ["look", "4"]);
   assert.deepEqual(last.state.ada, [0, 5, 10, 7, 28, 20, 21, 42, 40]);
   assert.equal(last.state.lookedAt, 4);

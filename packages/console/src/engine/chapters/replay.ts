@@ -62,7 +62,7 @@ export const replayChapter: Chapter<ReplayState> = {
           ? "Before the first entry V was 0."
           : `After entry ${count - 1}, V was ${value}. Nobody has stored that number. It was calculated from the log.`,
         {
-          code: { file: "packages/console/src/engine/value-commands.ts", name: "follow" },
+          code: { file: "packages/console/src/engine/value-commands.ts", name: "applyCommand" },
           ...(count === 0 ? {} : { command: `samsa consume ${topic} --from-beginning --max-messages ${count}` }),
         },
       );
