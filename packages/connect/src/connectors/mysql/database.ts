@@ -166,7 +166,8 @@ function selected({ name, type: { text } }: Column): string {
   // The text of a FLOAT has only six digits.
   if (/^(?:float|double)/.test(text)) return `CAST(${quoted(name)} AS DOUBLE)`;
   if (text.startsWith("binary")) return `CAST(${quoted(name)} AS ${text})`;
-  return /^decimal.*zerofill/.test(text) ? `${quoted(name)} + 0` : quoted(name);
+  // These types can be written as text, which would keep the leading zeros that the binlog lacks.
+  return /^(?:decimal|bigint).*zerofill/.test(text) ? `${quoted(name)} + 0` : quoted(name);
 }
 
 const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;

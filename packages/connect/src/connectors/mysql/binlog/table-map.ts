@@ -108,6 +108,8 @@ function correctionOf(type: string, decode: TextDecoding | undefined): Correctio
   if (type === "year") return (value) => (value === 1900 ? 0 : value);
   // Without strict mode, an invalid label is stored as the empty text.
   if (type.startsWith("enum")) return (value) => value ?? "";
+  // The server writes no comma after an empty label that comes first.
+  if (type.startsWith("set")) return (value) => String(value).replace(/^,/, "");
   return /^time\b/.test(type) ? (value) => carried(String(value)) : undefined;
 }
 
