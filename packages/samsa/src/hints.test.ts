@@ -33,7 +33,8 @@ function commandAt(words: readonly string[]): Command {
 
 /** An option belongs to a command that the message names before it, or else to the one that prints it. */
 function refusedIn(message: string, commands: readonly string[]): string[] {
-  const options = [...message.matchAll(/(?<![\w-])--[a-z][a-z-]+/g)].flatMap(({ 0: option, index }) => {
+  // Options with capitals are those of other programs, such as mongod's --replSet.
+  const options = [...message.matchAll(/(?<![\w-])--[a-z][a-z-]+(?![a-zA-Z-])/g)].flatMap(({ 0: option, index }) => {
     const named = [...message.slice(0, index).matchAll(/(?:samsa |commandPrefix\(\)\} )([a-z]+(?: [a-z]+)?)/g)].at(
       -1,
     )?.[1];
