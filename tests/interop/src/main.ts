@@ -39,6 +39,13 @@ const onMysql = (name: string, file: string, needs: readonly Prerequisite[] = []
   }));
 const suites: readonly Suite[] = [
   { name: "installed-package", needs: [], brokers: ["samsa"], core: true },
+  {
+    name: "installed-from-git",
+    needs: [],
+    brokers: ["samsa"],
+    file: "installed-package",
+    environment: { SAMSA_INSTALL_FROM_GIT: "true" },
+  },
   { name: "client-matrix", needs: ["kafka", "kcat", "python", "franz"], brokers: both, core: true },
   { name: "kafkajs-scenarios", needs: ["kafka"], brokers: both },
   {
@@ -88,7 +95,7 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_STREAMS_KILLS: "50" },
     soak: true,
   },
-  { name: "database-kills", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"], core: true },
+  { name: "database-kills", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
   {
     name: "long-database-kills",
     needs: ["postgres-server", "redis", "search"],

@@ -294,10 +294,12 @@ test("the package installed from the tarball of npm run pack", async (context) =
   });
 });
 
-test("the package installed from a git repository", async (context) => {
-  const project = await install("of-git", `git+file://${join(place, "repository")}`);
-  const { dependencies } = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
-  assert.deepEqual(Object.keys(dependencies), ["samsa"]);
-  await context.test("the samsa command works when installed from git", () => commandServes(project));
-  await context.test("a program starts a node with the package installed from git", () => programServes(project));
-});
+// npm builds the package again for this, which takes two minutes.
+if (process.env.SAMSA_INSTALL_FROM_GIT !== undefined)
+  test("the package installed from a git repository", async (context) => {
+    const project = await install("of-git", `git+file://${join(place, "repository")}`);
+    const { dependencies } = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
+    assert.deepEqual(Object.keys(dependencies), ["samsa"]);
+    await context.test("the samsa command works when installed from git", () => commandServes(project));
+    await context.test("a program starts a node with the package installed from git", () => programServes(project));
+  });
