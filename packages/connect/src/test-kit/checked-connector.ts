@@ -1,5 +1,7 @@
 /** What the checks of sources and sinks share: a real worker that runs the connector, and texts that show what arrived. */
+
 import type { Kafka, KafkaOptions } from "@samsa/client";
+import { sleep } from "@samsa/env";
 import type { MachineAccess, SinkConnector, SourceConnector } from "../connector/index.ts";
 import type { Worker } from "../worker/worker.ts";
 
@@ -106,7 +108,7 @@ export class CheckedConnector implements AsyncDisposable {
     const endMs = clock.monotonicMs() + (this.#options.timeoutMs ?? 30_000);
     for (let found = await problem(); found !== undefined; found = await problem()) {
       if (clock.monotonicMs() > endMs || this.#statuses.some(({ state }) => state === "FAILED")) this.fail(found);
-      await new Promise<void>((resolve) => clock.setTimer(pollMs, resolve));
+      await sleep(clock, pollMs);
     }
   }
 

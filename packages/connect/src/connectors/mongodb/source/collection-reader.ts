@@ -7,6 +7,7 @@
  * Invariants: a snapshot is newer than the position, and later changes are written after it, so the last record of each
  * document is current; known collections and differences are yielded before the position that passes their event.
  */
+import { messageOf } from "@samsa/env";
 import {
   ConfigurationRefused,
   type SourceBatch,
@@ -118,7 +119,7 @@ export class CollectionReader {
       yield* this.#follow(listedTime);
     } catch (error) {
       if (!isHistoryLost(error)) throw error;
-      throw this.#lost(`The oplog no longer has the connector's position (${(error as Error).message}).`);
+      throw this.#lost(`The oplog no longer has the connector's position (${messageOf(error)}).`);
     }
   }
 
