@@ -15,7 +15,7 @@ export class StatementError extends Error {
   }
 }
 
-/** Runs `work` on the tree of that text, and converts a Refusal to an SqlError. */
+/** Runs `work` on the tree of that text, and converts StatementError to an SqlError. */
 export function withSqlErrors<Result>(text: string, work: () => Result): Result {
   try {
     return work();

@@ -51,12 +51,12 @@ public class RecordQueries {
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             ObjectNode recorded = (ObjectNode) json.readTree(line);
-            recorded.set("output", answer(recorded.get("query"), recorded.get("input")));
+            recorded.set("output", outputOf(recorded.get("query"), recorded.get("input")));
             System.out.println(json.writeValueAsString(recorded));
         }
     }
 
-    private static ArrayNode answer(JsonNode query, JsonNode input) {
+    private static ArrayNode outputOf(JsonNode query, JsonNode input) {
         StreamsBuilder builder = new StreamsBuilder();
         Deserializer<?> keys = build(builder, query);
         Properties settings = new Properties();

@@ -20,7 +20,7 @@ const http = { name: "out", "connector.class": "http", topics: "orders", url: "h
 const read = (more: StringMap): Promise<ConnectorConfiguration> => readConfiguration({ ...http, ...more }, context);
 const refused = async (more: StringMap): Promise<string[]> => (await read(more)).errors.map(({ setting }) => setting);
 
-test("comments, plugin versions and other converters' settings are accepted; misspelled keys are rejected", async () => {
+test("a connector configuration accepts comments, plugin versions and other converters' settings, and rejects misspelled keys", async () => {
   const accepted: readonly StringMap[] = [
     { _comment: "why", "//": "why" },
     { "connector.plugin.version": "1.0", "value.converter": "json", "value.converter.plugin.version": "4.3.1" },
@@ -62,7 +62,7 @@ test("a new sink that would consume its own dead letter queue is rejected, as is
   assert.match(errors.map(({ message }) => message).join(), /RE2, which has no lookaround/);
 });
 
-test("defaults that affect records are stored with new connectors and do not apply to existing ones", async () => {
+test("Samsa's defaults that change the record format are stored with new connectors and do not apply to existing ones", async () => {
   const config = { "connector.class": "postgresql" };
   const created = withCreationDefaults(config, undefined);
   assert.equal(created["snapshot.on.alter"], "true");

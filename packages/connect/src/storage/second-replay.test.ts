@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Configurations } from "./configurations.ts";
 
-test("a second replay of Connect's topics repeats no deletion or restart, and keeps the old state until it has ended", async () => {
+test("replaying Connect's internal topics again repeats no deletion or restart, and serves the old state until the replay ends", async () => {
   const events: string[] = [];
   const configurations: Configurations = new Configurations({
     changed: (name) => events.push(configurations.get(name)?.config.version ?? "deleted"),

@@ -15,7 +15,7 @@ function event(op: string): ConnectRecord {
   };
 }
 
-test("a truncate record is dropped if the transforms leave neither a value nor its header", () => {
+test("a truncate record is detected as lost if transforms remove both its value and its truncate header", () => {
   const envelope = event("t");
   const empty = { ...envelope, value: { value: null } };
   const unwrapped = { ...empty, headers: [{ key: truncateHeader, value: true }] };
@@ -25,7 +25,7 @@ test("a truncate record is dropped if the transforms leave neither a value nor i
   assert.equal(isTruncateDropped(empty, undefined), false);
 });
 
-test("the old row is dropped if an update or a deletion has neither a key nor its envelope", () => {
+test("the previous row of an update or a delete is detected as lost if transforms leave neither a key nor the envelope", () => {
   const row = { ...event("u"), value: { value: { id: 1 } } };
   assert.equal(isOldRowDropped(event("u"), row), true);
   assert.equal(isOldRowDropped(event("d"), { ...row, value: { value: null } }), true);

@@ -23,7 +23,7 @@ function routed(settings: Record<string, string>, columns: Record<string, Data>,
   return chain.apply({ ...position, key: { value: null }, value, headers: [] });
 }
 
-test("outbox takes the record's timestamp from a column in each time mode, and rejects other values", () => {
+test("the outbox transform takes the record's timestamp from a column in each time mode, and rejects other values", () => {
   const timestampOf = (at: Data) => routed({ "table.field.event.timestamp": "at" }, { at })?.timestampMs;
   const counted = (name: string, value: unknown): Data => ({ schema: { type: "int64", name }, value });
   const timeMs = 1_700_000_000_999;
@@ -37,22 +37,22 @@ test("outbox takes the record's timestamp from a column in each time mode, and r
   assert.throws(() => routed({ "table.field.event.timestamp": "when" }, {}), /no column when/);
 });
 
-test("outbox leaves the partition to the key if its column is null", () => {
+test("the outbox transform sets no partition if the partition column is null, so the key decides it", () => {
   const partitionOf = (value: number | null) =>
     routed({ "table.fields.additional.placement": "part:partition" }, { part: { schema: { type: "int32" }, value } });
   assert.deepEqual([partitionOf(2)?.partition, partitionOf(null)?.partition], [2, undefined]);
 });
 
-test("outbox rejects a row whose routing column is null", () => {
+test("the outbox transform rejects a row whose routing column is null", () => {
   assert.equal(routed({}, {})?.topic, "outbox.event.order");
   assert.throws(() => routed({}, { aggregatetype: text(null) }), /aggregatetype .* null/);
 });
 
-test("outbox drops a truncate record", () => {
+test("the outbox transform drops a truncate record", () => {
   assert.equal(routed({}, {}, "t"), undefined);
 });
 
-test("outbox does not declare an expanded payload in an envelope as a string", () => {
+test("the outbox transform writes an expanded JSON payload inside an envelope as an object, not as a string", () => {
   const settings = { "table.expand.json.payload": "true", "table.fields.additional.placement": "price:envelope" };
   const schema: Schema = { type: "bytes", name: "org.apache.kafka.connect.data.Decimal", parameters: { scale: "2" } };
   const record = routed(settings, { price: { schema, value: "12.30" } });

@@ -82,7 +82,7 @@ test("Cast and TimestampConverter do not convert an empty string to a number or 
   assert.deepEqual(since(recordOf({ since: "" }))?.value.value, { since: null });
 });
 
-test("unwrap keeps the truncate record of a restarted snapshot for sinks, unless the rows get a key", () => {
+test("the unwrap transform keeps the truncate record of a restarted snapshot for sinks, unless the rows get a key", () => {
   const truncate = (snapshot: string) => recordOf({ op: "t", before: null, after: null, source: { snapshot } });
   const unwrapped = chainOf({ type: "unwrap" })(truncate("true"));
   assert(unwrapped !== undefined);
@@ -93,7 +93,7 @@ test("unwrap keeps the truncate record of a restarted snapshot for sinks, unless
   assert.deepEqual(chainOf({ type: "unwrap" })(statement)?.headers, unwrapped.headers);
 });
 
-test("unwrap replaces null with the column's default only if replace.null.with.default is set", () => {
+test("the unwrap transform replaces null with the column's default only if replace.null.with.default is set", () => {
   const after = { type: "struct", fields: [{ ...text, default: "new", field: "state" }], field: "after" } as const;
   const value = { op: "c", source: {}, after: { state: null } };
   const record = { ...recordOf(null), value: { schema: { type: "struct", fields: [after] }, value } } as const;

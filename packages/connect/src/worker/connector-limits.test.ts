@@ -142,7 +142,7 @@ test(`a source that is faster than Kafka, and a slow sink, hold a limited number
   assert(peakBytes - startBytes < heldBytesMax, `${peakBytes - startBytes} bytes are held`);
 });
 
-test("none of a source's 40 tasks or their partitions is starved", async () => {
+test("the records of all 40 tasks of a source reach a sink, and no partition is starved", async () => {
   const count = 40;
   const parts = source({
     config: { topic: "string" },

@@ -31,7 +31,7 @@ const numbers = (topicOf: (number: number) => string, contentOf = (number: numbe
       const records = Array.from({ length: 10 }, (_, number) => ({
         topic: topicOf(number),
         value: { value: contentOf(number) },
-        refused: number === 3 ? "3 has no answer" : undefined,
+        refused: number === 3 ? "3 has no response" : undefined,
       }));
       yield { records, offset: { done: true } };
     },
@@ -71,7 +71,7 @@ test("rows rejected by a source or a topic go to the dead letter queue, and the 
       [5002, "small undefined KAFKA_PRODUCE"],
     ],
   );
-  assert.equal(letters[0]?.reason, "3 has no answer");
+  assert.equal(letters[0]?.reason, "3 has no response");
   const [counts] = opened.worker.counts("rows");
   assert.deepEqual([counts?.records, counts?.skipped], [7, 3]);
 });

@@ -219,7 +219,7 @@ describe(`with a recreated topic or file (SAMSA_SEED=${seed})`, { concurrency: t
       }
     });
 
-  test("a sink gets prefetched records of a recreated topic with the id of the deleted topic", async () => {
+  test("records that a sink prefetched before their topic was recreated carry the old topic id", async () => {
     const { kafka, worker } = opened;
     const topic = await topicIn(kafka, "held");
     const idOf = async () => (await kafka.admin().topics.describe(["held"]))[0]?.id;

@@ -74,7 +74,7 @@ test("a source's status names the settings that change the bytes of its record k
   }
 });
 
-test("a sink's status names records that were deleted before it has read them", async () => {
+test("a sink's status reports records that were deleted before the sink read them", async () => {
   const idle = sink({ config: {}, write() {} });
   await using opened = await openTestWorker(node.bootstrapServers, { connectors: { idle } });
   const { worker, kafka } = opened;
@@ -92,7 +92,7 @@ test("a sink's status names records that were deleted before it has read them", 
   await worker.delete("late");
 });
 
-test("a sink with its own offsets does not report a deleted commit marker that its group has read", async () => {
+test("a sink that stores its own offsets reports no loss if only a transaction marker that it has read was deleted", async () => {
   const written: number[] = [];
   const storing = sink({
     config: {},
@@ -138,7 +138,7 @@ test("a connector that is resumed and stopped in quick succession ends without t
   await worker.delete("quick");
 });
 
-test("a sink's problem remains after a restart of its worker, until a user restarts the connector", async () => {
+test("a problem reported by a sink stays in its status after a worker restart, until a user restarts the connector", async () => {
   let problem: string | undefined = "A row is missing.";
   const lossy = sink({
     config: {},

@@ -68,7 +68,7 @@ for (const [type, first, misfit] of [
   ["boolean", true, "TRUE"],
   [millis, 1, 1_700_000_000_000],
 ] as const)
-  test(`the JSON value ${misfit} without a type is a misfit in a nested column, as in a flat one`, async () => {
+  test(`the untyped JSON value ${misfit} does not fit a nested column, as it would not fit a flat one`, async () => {
     const shapes = [
       [type, (v: unknown) => v, {}],
       [{ type: "array", items: type }, (v: unknown) => [v], { type: "array", items: {} }],
@@ -93,7 +93,7 @@ for (const [type, first, misfit] of [
     }
   });
 
-test("plain JSON fits a nested column if its values have the forms of the column's types", async () => {
+test("untyped JSON is stored in a nested column if each value matches the JSON type of its field", async () => {
   const table = new MemoryTable();
   const fields = Object.entries({ n: list("long"), t: millis, s: "string" }).map(([name, type]) => ({ name, type }));
   const type = { type: "record", name: "S", fields };
@@ -104,6 +104,6 @@ test("plain JSON fits a nested column if its values have the forms of the column
   assert.deepEqual(others, [first, { v: [[null], null, null] }]);
 });
 
-test("a list of numbers without a unit is a misfit in a list of timestamps", async () => {
+test("a list of numbers without a time unit does not fit a column of timestamp lists", async () => {
   assert.deepEqual(await rowsAfterChange([{ type: "array", items: millis }, [1]], [list("long"), [5]]), [unfit([5])]);
 });

@@ -84,7 +84,7 @@ test("with an external catalog, each record becomes exactly one row despite inje
   const fault = () => {
     if (lake.world.random.integer(10) > 0) return undefined;
     seen.faults++;
-    return lake.world.random.integer(2) === 0 ? "refused" : "lost answer";
+    return lake.world.random.integer(2) === 0 ? "refused" : "lost response";
   };
   await lake.versions().load();
   lake.catalog.fault = fault;
@@ -197,7 +197,7 @@ test("an invalid catalog setting is reported by name, with the catalog's error m
     await assert.rejects(lake.versions(settings).load(), { name: "LakeError", problem: "refused", message });
   const versions = lake.versions();
   await versions.load();
-  lake.catalog.fault = () => "lost answer";
+  lake.catalog.fault = () => "lost response";
   await assert.rejects(versions.load(), { name: "ObjectStoreError", problem: "unavailable" });
 });
 

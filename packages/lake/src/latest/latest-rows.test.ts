@@ -93,7 +93,7 @@ function expectedOf(records: readonly Sent[]): Record<string, unknown> {
   return Object.fromEntries(expected);
 }
 
-test("a latest-row table has each key's latest row despite failures of two concurrent writers and merges", async () => {
+test("a latest-row table has each key's latest row despite failures, two concurrent writers and file merges", async () => {
   const seen = { conflicts: 0, faults: 0, merged: 0 };
   for (let seed = 1; seed <= 2; seed++) {
     const store = new MemoryStore();
@@ -109,7 +109,7 @@ test("a latest-row table has each key's latest row despite failures of two concu
     store.fault = () => {
       if (random.integer(150) > 0) return undefined;
       seen.faults++;
-      return random.integer(2) === 0 ? "refused" : "lost answer";
+      return random.integer(2) === 0 ? "refused" : "lost response";
     };
     // Merging takes more requests than a write, and would lose each race.
     let merging: Promise<unknown> = Promise.resolve();

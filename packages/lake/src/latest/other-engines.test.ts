@@ -87,7 +87,7 @@ test("a key has one row after an engine rolls the table back and commits on top 
   assert.deepEqual(await table.rows(), [{ n: 3 }]);
 });
 
-test("the key index reads no data file twice while snapshots follow each other", async () => {
+test("the key index reads each data file only once over consecutive commits", async () => {
   const table = new MemoryTable({ isLatest: true });
   const read: string[] = [];
   table.store.fault = (operation, key) => void (operation === "get" && key.includes("/data/") && read.push(key));
@@ -95,7 +95,7 @@ test("the key index reads no data file twice while snapshots follow each other",
   assert.equal(read.length, 3);
 });
 
-test("a latest-row table refuses to drop kafka_key, and stops if another catalog drops it", async () => {
+test("a latest-row table refuses to drop kafka_key, and stops if the column is dropped in an external catalog", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
   const updates = await dropColumn(table, "kafka_key");
@@ -145,7 +145,7 @@ test("a record replaces the row of its key in an imported file without field ids
   assert.deepEqual(await table.rows(), [{ n: 1 }, { n: 2 }]);
 });
 
-test("a rollback to the earlier type of a rewritten column is refused, and stops the table in another catalog", async () => {
+test("a rollback past a column's type widening is rejected; in an external catalog it stops the table's commits", async () => {
   const table = new MemoryTable();
   await table.send('{"other":1}');
   const withoutColumn = await rollback(table);
@@ -236,7 +236,7 @@ for (const [fault, column, isMerged] of [
     assert.equal((await filePaths(table)).includes(file.file_path), !isMerged);
   });
 
-test("a merge keeps a delete file without Iceberg's field ids", async () => {
+test("a file merge leaves a position delete file in place if it has no Iceberg field ids", async () => {
   const table = new MemoryTable();
   for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
   const file = await foreignFile(table, "deletes", [
@@ -294,7 +294,7 @@ for (const [change, first, second] of [
     await assert.rejects(table.send(second), /partitioned.*samsa tables rebuild/);
   });
 
-test("a table with format version 3 gets no snapshot", async () => {
+test("committing a snapshot to a table with Iceberg format version 3 is rejected", async () => {
   const table = new MemoryTable();
   const metadata = { ...(await table.metadata()), "format-version": 3 };
   const snapshot = { operation: "append", entries: [], schema: currentSchema(metadata), nowMs: 1 } as const;

@@ -57,7 +57,7 @@ test("each record becomes exactly one row despite failed requests and lost respo
     store.fault = () => {
       if (random.integer(12) > 0) return undefined;
       seen.faults++;
-      return random.integer(2) === 0 ? "refused" : "lost answer";
+      return random.integer(2) === 0 ? "refused" : "lost response";
     };
     const write = async (partition: number) => {
       for (;;) {

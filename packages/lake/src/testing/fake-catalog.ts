@@ -29,7 +29,7 @@ export class FakeCatalog {
     const fault = this.fault(request);
     if (fault === "refused") return responded(503, { error: { message: "overloaded" } });
     const response = this.#respond(request);
-    if (fault === "lost answer") throw new Error("the connection was lost");
+    if (fault === "lost response") throw new Error("the connection was lost");
     return response;
   };
 

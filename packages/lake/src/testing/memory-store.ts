@@ -4,7 +4,7 @@
 import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObject } from "@samsa/env";
 import { Warehouse } from "../table/warehouse.ts";
 
-export type InjectedFault = "refused" | "lost answer";
+export type InjectedFault = "refused" | "lost response";
 
 export class MemoryStore implements ObjectStore {
   readonly location = "memory";
@@ -55,7 +55,7 @@ export class MemoryStore implements ObjectStore {
     const failure = new ObjectStoreError("unavailable", `${operation} ${key}: ${fault}`);
     if (fault === "refused") throw failure;
     const result = work();
-    if (fault === "lost answer") throw failure;
+    if (fault === "lost response") throw failure;
     return result;
   }
 }

@@ -104,7 +104,7 @@ for (const [feature, change, warning] of [
     assert.match(await warnings(table), warning);
   });
 
-test("a type change that is no promotion is refused, and stops commits and merges in another catalog", async () => {
+test("a column type change that is not an Iceberg promotion is rejected; in an external catalog it stops commits and merges", async () => {
   const table = new MemoryTable({ listedColumns: "n decimal(10,2)" });
   for (let n = 0; n < 4; n++) await table.send('{"n":12.30}');
   await commitInCatalog(table, await changeN(table, { type: "decimal(10,2)" }));
@@ -118,7 +118,7 @@ test("a type change that is no promotion is refused, and stops commits and merge
   assert.equal(await table.merge(), 5);
 });
 
-test("other format versions, encryption and a partitioned spec 0 are problems; other specs and sort orders warnings", async () => {
+test("format version 1, encryption and a partitioned spec 0 block commits; other partition specs and sort orders only warn", async () => {
   const metadata = await (await tableWithRow()).metadata();
   const fields = [{ "source-id": idOfN }];
   assert.match(featureProblem({ ...metadata, "format-version": 1 }) ?? "", /version 1/);
@@ -141,14 +141,14 @@ test("a table without kafka_unfit reports that values are lost", async () => {
   assert.match(await warnings(table), /kafka_unfit was dropped/);
 });
 
-test("no column is replaced while the table has a branch", async () => {
+test("a column is not widened while the table has another branch, and the wider value goes to kafka_unfit", async () => {
   const table = await tableWithRow();
   await commitInCatalog(table, await branch(table));
   await table.send('{"n":0.5}');
   assert.deepEqual(await table.rows(), [{ n: 1 }, { kafka_unfit: '{"n":0.5}' }]);
 });
 
-test("a branch from before a column's replacement is refused, and reported in another catalog", async () => {
+test("a branch from before a column was widened is rejected; in an external catalog it is reported", async () => {
   const table = await tableWithRow();
   const updates = await branch(table);
   await table.send('{"n":0.5}');
@@ -157,7 +157,7 @@ test("a branch from before a column's replacement is refused, and reported in an
   assert.match(await warnings(table), /n is NULL in the branch audit/);
 });
 
-test("a file with the schema from before a column's replacement is refused, and is not merged in another catalog", async () => {
+test("a data file with the schema from before a column was widened is rejected; in an external catalog it is not merged", async () => {
   const table = await tableWithRow();
   const entries = (await entriesOf(table)).map(({ data_file }) => addedManifestEntry(data_file));
   await table.send('{"n":0.5}');
@@ -172,7 +172,7 @@ test("a file with the schema from before a column's replacement is refused, and 
   await assert.rejects(table.merge(), /column n is NULL in the rows of/);
 });
 
-test("a rollback over records is reported, also after later commits; one over a merge is not", async () => {
+test("a rollback that removes records is reported, even after later commits; one that only undoes a file merge is not", async () => {
   const table = await tableWithRow();
   const first = await rollback(table);
   for (const n of [2, 3, 4]) await table.send(`{"n":${n}}`);
@@ -224,7 +224,7 @@ test("commits keep the fields of other engines in manifests, manifest lists, sum
   assert.equal((await table.metadata()).refs.main?.["min-snapshots-to-keep"], 500);
 });
 
-test("expiry keeps what Iceberg's settings retain and staged snapshots, and behind a gap none that added a live file", async () => {
+test("snapshot expiry honors retention settings, keeps staged snapshots, and removes a detached one that added a live file", async () => {
   const table = await tableWithRow();
   const [metadata, first] = [await table.metadata(), await snapshotOf(table)];
   const nowMs = first["timestamp-ms"] + 7_200_000;
@@ -249,7 +249,7 @@ test("expiry keeps what Iceberg's settings retain and staged snapshots, and behi
   assert.deepEqual(await expired({ refs: { main, audit: { ...main, "snapshot-id": 100 } } }), []);
 });
 
-test("orphan removal leaves the files from before the table's creation, and those whose URL an engine spells otherwise", async () => {
+test("orphan removal keeps files older than the table, and files that a manifest references by an equivalent URL", async () => {
   const table = await tableWithRow();
   const { warehouse } = table.store;
   for (const ms of [99, 100])
@@ -277,7 +277,7 @@ test("a latest-row table of an earlier release reports a redefined key and a tru
   assert.match(await warnings(table), /was truncated.*key has changed from \(id\) to \(id, shop\)/s);
 });
 
-test("the warning of a rollback remains after an engine has merged files and expired the earlier snapshots", async () => {
+test("a table still warns of a rollback after an engine has merged files and expired the earlier snapshots", async () => {
   const table = await tableWithRow();
   const back = await rollback(table);
   await table.send('{"n":2}');
@@ -299,7 +299,7 @@ test("the catalog refuses a branch or a tag without its snapshot", async () => {
   await assert.rejects(commitInCatalog(table, audit), /audit would have no snapshot/);
 });
 
-test("a rebuild keeps gc.enabled and history.expire.*, and no other property of an engine", async () => {
+test("rebuilding a table keeps gc.enabled and history.expire.*, and drops the other properties that engines have set", async () => {
   const table = await tableWithRow();
   const kept = { "gc.enabled": "false", "history.expire.min-snapshots-to-keep": "500" };
   await commitInCatalog(table, [{ action: "set-properties", updates: { ...kept, comment: "old" } }]);

@@ -163,7 +163,7 @@ test("a key that was deleted after it moved to another partition stays deleted d
   );
 });
 
-test("a column named op with the value d does not hide a row's newest large value", async () => {
+test('a row with a column op = "d" is not treated as a delete when unchanged large values are filled in', async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(change("c", { id: 1, op: "d", big: "old" }));
   await table.send(change("u", { id: 1, op: "d", big: "new" }), change("u", { id: 1, op: "d", big: unchanged }));

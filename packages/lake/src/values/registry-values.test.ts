@@ -148,7 +148,7 @@ test("a recursive type is stored as JSON text from the first recursion on", asyn
   assert.deepEqual(await table.rows(), [{ n: 1, next: '{"n":2,"next":{"n":3,"next":null}}' }]);
 });
 
-test("a schema whose shared types double at each level gets a limited number of nested fields", async () => {
+test("a record with 10,000 fields has those beyond the column limit in kafka_unfit, and a struct that large is JSON text", async () => {
   const table = new MemoryTable();
   const messages = Array.from({ length: 40 }, (_, n) => `message M${n} { M${n + 1} a = 1; M${n + 1} b = 2; }`);
   const encode = table.encoder("PROTOBUF", `syntax = "proto3"; ${messages.join(" ")} message M40 { int32 n = 1; }`);

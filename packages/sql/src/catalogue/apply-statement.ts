@@ -94,7 +94,7 @@ export function planContext(
   };
 }
 
-/** Throws a Refusal if the statement is invalid; the catalogue is unchanged then. */
+/** Throws StatementError if the statement is invalid; the catalogue is unchanged then. */
 export function applyStatement(
   statement: CatalogueStatement,
   catalogue: Catalogue,

@@ -27,7 +27,7 @@ export function withoutEntry<Value>(map: ReadonlyMap<string, Value>, name: strin
   return result;
 }
 
-/** Throws a Refusal that suggests the closest name if there is no such source. */
+/** Throws StatementError that suggests the closest name if there is no such source. */
 export function findSource(name: Name, { sources }: Catalogue): Source {
   const source = sources.get(name.name);
   if (source !== undefined) return source;
@@ -37,7 +37,7 @@ export function findSource(name: Name, { sources }: Catalogue): Source {
   throw new StatementError(name, `Stream or table ${name.name} does not exist. ${hint}`);
 }
 
-/** Throws a Refusal that suggests the closest id if there is no such query. */
+/** Throws StatementError that suggests the closest id if there is no such query. */
 export function findQuery(id: Name, { queries }: Catalogue): PersistentQuery {
   const query = queries.get(id.name);
   if (query !== undefined) return query;

@@ -38,7 +38,7 @@ export function alterSource(
 }
 
 /**
- * Also terminates the query that created the source. Throws a Refusal that names the other queries which still use it.
+ * Also terminates the query that created the source. Throws StatementError that names the other queries which still use it.
  */
 export function dropSource(
   { kind, name, isIfExists, isTopicDeleted }: DropSource,

@@ -132,7 +132,7 @@ export function timestampOf({ timestampColumn, timestampFormat }: SourceProperti
   return { timestamp: { column: timestampColumn, ...format } };
 }
 
-/** Throws a Refusal with the reason if a format does not support the columns. */
+/** Throws StatementError with the reason if a format does not support the columns. */
 export function checkFormats(source: Source, node: Node): void {
   for (const part of ["key", "value"] as const) {
     const columns = columnsOf(source, part);

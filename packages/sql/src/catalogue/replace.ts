@@ -31,7 +31,7 @@ export function checkReplacedSource(old: Source, next: Source, node: Node): void
   }
 }
 
-/** Throws a Refusal if the new query cannot use the state of the old one. */
+/** Throws StatementError if the new query cannot use the state of the old one. */
 export function checkReplacedQuery(old: Step, next: Step, node: Node): void {
   const [before, after] = [keptSteps(old), keptSteps(next)];
   if (before.length === after.length && before.every((text, index) => text === after[index])) return;

@@ -9,7 +9,7 @@ export interface ColumnSlot {
 }
 
 export interface Scope {
-  /** Throws a Refusal if there is no such column, or if the name is ambiguous. */
+  /** Throws StatementError if there is no such column, or if the name is ambiguous. */
   column(node: Column): ColumnSlot;
   /**
    * Returns where the row already has the value of a whole expression, such as one in GROUP BY or an aggregate. Called

@@ -14,7 +14,7 @@ import type { SqlType } from "../values/sql-type.ts";
 import type { PlannedExpression } from "./steps.ts";
 
 export interface PlanContext {
-  /** Throws a Refusal if there is no such stream or table. */
+  /** Throws StatementError if there is no such stream or table. */
   readonly source: (name: Name) => Source;
   readonly functions: FunctionRegistry;
   readonly resolveType: (type: DataType) => SqlType;
@@ -23,7 +23,7 @@ export interface PlanContext {
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];
 }
 
-/** Compiles an expression. Throws a Refusal if it is invalid. */
+/** Compiles an expression. Throws StatementError if it is invalid. */
 export function planExpression(expression: Expression, scope: Scope, context: PlanContext): PlannedExpression {
   const { type, evaluate } = compile(expression, scope, context);
   const text = printExpression(expression);

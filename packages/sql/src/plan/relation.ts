@@ -87,7 +87,7 @@ export function findColumn(relation: Pick<Relation, "columns">, node: Column): n
   return others.length === 0 ? first : undefined;
 }
 
-/** Throws a Refusal that lists the possible names. */
+/** Throws StatementError that lists the possible names. */
 export function columnIndex({ columns }: Pick<Relation, "columns">, node: Column): number {
   const { source, name } = node;
   const written = source === undefined ? name.name : `${source.name}.${name.name}`;

@@ -12,7 +12,7 @@ import type { PlannedExpression } from "./steps.ts";
 
 const nowhere: Node = { at: { start: 0, end: 0 } };
 
-/** Throws a Refusal at `node` if the column does not exist or is not a time. */
+/** Throws StatementError at `node` if the column does not exist or is not a time. */
 export function rowTime(
   { column, format }: TimestampColumn,
   relation: Pick<Relation, "columns">,

@@ -32,7 +32,7 @@ export interface NewRecord {
 /** ROWTIME can be inserted like a column. */
 export const timeColumn: SourceColumn = { name: "ROWTIME", type: bigint, role: "value" };
 
-/** Throws a Refusal if the values do not match the columns. */
+/** Throws StatementError if the values do not match the columns. */
 export function recordOf(insert: InsertValues, source: Source, context: PlanContext): NewRecord {
   checkWritable(source, insert);
   const { columns: names, values } = insert;

@@ -22,7 +22,7 @@ export interface PrintOptions {
   readonly signal: AbortSignal;
 }
 
-/** Throws a Refusal if the topic is not in `names`, which are the existing topics. */
+/** Throws StatementError if the topic is not in `names`, which are the existing topics. */
 export function printTopic(
   statement: PrintTopic,
   names: readonly string[],

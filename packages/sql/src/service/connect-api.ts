@@ -14,7 +14,7 @@ export interface ExpandedConnector {
 export class ConnectApi {
   readonly #send: SendToConnect;
 
-  /** Throws a Refusal if the server has no worker. */
+  /** Throws StatementError if the server has no worker. */
   constructor(statement: Node, send: SendToConnect | undefined) {
     if (send === undefined)
       throw new StatementError(statement, "This server has no Connect worker. Set ksql.connect.url.");

@@ -39,7 +39,7 @@ export interface StatementContext extends IntrospectionContext {
   readonly entities: readonly Entity[];
 }
 
-/** Throws a Refusal for the first invalid statement, before any is executed. */
+/** Throws StatementError for the first invalid statement, before any is executed. */
 export function validateStatements(
   statements: readonly Statement[],
   { state, session: { properties }, functions, shown }: StatementContext,

@@ -15,7 +15,7 @@ import type { Inserter } from "./engine.ts";
 
 const nowhere: Node = { at: { start: 0, end: 0 } };
 
-/** Throws a Refusal if there is no such source, or if it is read-only. */
+/** Throws StatementError if there is no such source, or if it is read-only. */
 export function inserterOf(
   target: string,
   {

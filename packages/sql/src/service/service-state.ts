@@ -114,7 +114,7 @@ export class ServiceState {
   }
 
   /**
-   * `user` is the authenticated user, if any. Rejects with a Refusal if the statement is invalid, and with an Error
+   * `user` is the authenticated user, if any. Rejects with StatementError if the statement is invalid, and with an Error
    * if the cluster refuses it.
    */
   async change(

@@ -64,7 +64,7 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
 /** Read together, since the type determines whether a size is allowed. */
 const windowProperties = ["WINDOW_TYPE", "WINDOW_SIZE"] as const;
 
-/** Throws a Refusal for unknown or invalid properties. */
+/** Throws StatementError for unknown or invalid properties. */
 export function readSourceProperties(properties: readonly Property[]): SourceProperties {
   const given = new Map<string, Property>();
   for (const property of properties) {

@@ -64,7 +64,7 @@ test("a table over Debezium's envelope gets the key, the types and the deletions
   await assert.rejects(executeStatements(service, "INSERT INTO orders (id) VALUES (5);"), /read-only/);
 });
 
-test("MongoDB's documents as JSON strings are refused or reported, with the setting that gives rows", async (context) => {
+test("SQL rejects or reports MongoDB documents that are JSON strings, and names the connector setting that emits rows", async (context) => {
   const service = open(context);
   const event = { before: null, after: '{"_id": 1,"city": "Oslo"}', source: { connector: "mongodb" }, op: "c" };
   write(service, { id: "1" }, event, null);
@@ -173,7 +173,7 @@ test("a truncate record deletes the rows of a table", async (context) => {
     assert.deepEqual(await rowTexts(service, `SELECT id FROM ${table};`), ["[3]"]);
 });
 
-test("a truncate record keeps and reports the rows that other partitions got in the same millisecond", async (context) => {
+test("a truncate record does not delete rows of other partitions with the same timestamp, and reports them", async (context) => {
   const service = open(context);
   for (const id of [1, 2, 3]) change(service, "c", id, order(id, "9.00"));
   write(service, null, { source: {}, op: "t" });

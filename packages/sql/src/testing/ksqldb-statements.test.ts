@@ -163,7 +163,7 @@ test("INSERT INTO … SELECT widens number literals that fit a DECIMAL column", 
   for (const literal of ["1000", "1.234", "v"]) await assert.rejects(written(text(literal), "t"), /this query returns/);
 });
 
-test("the result of PARTITION BY NULL has the key format NONE, except in stored statements", async () => {
+test("PARTITION BY NULL gives the key format NONE, but statements stored by earlier releases keep their key format", async () => {
   for (const [version, format] of [
     [2, "JSON"],
     [3, "NONE"],

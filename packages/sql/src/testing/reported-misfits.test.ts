@@ -150,7 +150,7 @@ test("aggregates report the values beyond their limit", async (context) => {
   assert.match(takeReasons(service), /^A group has more than 256 values[^\n]*$/);
 });
 
-test("a sum of DOUBLEs reports a removed value that it cannot forget", async (context) => {
+test("SUM of DOUBLE over a table reports an inexact result after NaN or a very large value is subtracted", async (context) => {
   const query = "CREATE TABLE sums AS SELECT g, SUM(d) FROM t GROUP BY g;";
   const service = await open(context, "TABLE t (k VARCHAR PRIMARY KEY, g INT, d DOUBLE)", "", query);
   const update = (g: number, d: unknown): string => reasonsAfter(service, { g, d }, `${g}`);
@@ -159,7 +159,7 @@ test("a sum of DOUBLEs reports a removed value that it cannot forget", async (co
   assert.match(update(2, 1), /stays NaN/);
 });
 
-test("GROUP BY reports a row with NULL, also in the key and in pull queries", async (context) => {
+test("GROUP BY skips and reports a row whose grouping column is NULL, also for key columns and in pull queries", async (context) => {
   const query = "CREATE TABLE counts AS SELECT k, COUNT(*) FROM t GROUP BY k;";
   const service = await open(context, "STREAM t (k VARCHAR KEY, n INT)", "", query);
   assert.equal(reasonsAfter(service, {}), "the row has NULL there");
@@ -175,7 +175,7 @@ test("a table reports a record without a key", async (context) => {
   assert.match(takeReasons(service), /^The record has no key/);
 });
 
-test("a query reports a row that it skips for its TIMESTAMP column", async (context) => {
+test("a query skips and reports a row whose TIMESTAMP column is invalid", async (context) => {
   const query = "CREATE STREAM copy WITH (TIMESTAMP = 'at') AS SELECT * FROM t;";
   const service = await open(context, "STREAM t (at BIGINT)", "", query);
   assert.equal(reasonsAfter(service, { at: 1 }), "");
@@ -183,7 +183,7 @@ test("a query reports a row that it skips for its TIMESTAMP column", async (cont
 });
 
 for (const format of ["KAFKA", "DELIMITED"])
-  test(`writing ${format} reports a NULL row of a stream and half of a surrogate pair`, async (context) => {
+  test(`a query that writes ${format} reports a stream row that becomes a tombstone, and a lone surrogate`, async (context) => {
     const query = `CREATE STREAM copy WITH (VALUE_FORMAT = '${format}') AS SELECT * FROM t;`;
     const service = await open(context, "STREAM t (s VARCHAR)", "", query);
     assert.match(reasonsAfter(service, {}), /record without a value/);
@@ -246,7 +246,7 @@ test("a stream reports a renamed field of its JSON keys", async (context) => {
   assert.match(takeReasons(service), /^The key has no field for B[^\n]*$/);
 });
 
-test("a column reads the JSON field with its exact name, also after one in another case", async (context) => {
+test("a column reads the JSON field with its exact name, even if a field that differs only in case comes first", async (context) => {
   const service = await open(context, "STREAM t (E BIGINT, `t` INT)");
   reasonsAfter(service, { e: "trade", E: 1, T: 2, t: 3 });
   assert.deepEqual(await rowTexts(service, "SELECT * FROM t;"), ["[1,3]"]);

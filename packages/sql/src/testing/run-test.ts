@@ -73,7 +73,7 @@ export async function runTest(
   };
 }
 
-/** Throws a Refusal unless the next record of the topic has these values. `read` counts the records read by topic. */
+/** Throws StatementError unless the next record of the topic has these values. `read` counts the records read by topic. */
 function assertValues(
   statement: AssertValues,
   service: TestService,
@@ -139,7 +139,7 @@ function valuesOf({ key, value, timestamp, headers = [] }: TestTopicRecord, sour
   return new Map([...names, ...windowColumns].map((name, index) => [name, row[index] ?? null]));
 }
 
-/** Throws a Refusal unless the stream or table has these columns and properties. */
+/** Throws StatementError unless the stream or table has these columns and properties. */
 function assertSource(statement: AssertSource, service: TestService, functions: FunctionRegistry): void {
   const { kind, name, columns, properties } = statement;
   const source = findSource(name, service.catalogue);

@@ -82,7 +82,7 @@ export class TestService {
     }
   }
 
-  /** Throws a Refusal if the statement is invalid. */
+  /** Throws StatementError if the statement is invalid. */
   run(statement: Statement): StatementOutcome | undefined {
     if (isCatalogueStatement(statement)) return this.#apply(statement);
     if (statement.type === "set") this.set(statement.name.value, statement.value.value);

@@ -27,7 +27,7 @@ export function milliseconds(duration: Duration): number {
   );
 }
 
-/** Parses a text such as `1 HOUR`. Throws a Refusal at `node` if it is invalid. */
+/** Parses a text such as `1 HOUR`. Throws StatementError at `node` if it is invalid. */
 export function millisecondsOfText(text: string, node: Node): number {
   try {
     return milliseconds(readDuration(new TokenReader(text)));

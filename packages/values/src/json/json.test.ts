@@ -12,7 +12,7 @@ const outcome = (parse: () => unknown): unknown => {
   }
 };
 
-test("the scanner accepts and refuses the same texts as JSON.parse", () => {
+test("JsonScanner accepts and rejects the same texts as JSON.parse", () => {
   const insert = fc.constantFrom("", ...'"\\,:{}[]0-.e+ un\n\u0001é');
   const damaged = fc
     .tuple(fc.json({ stringUnit: "binary" }), fc.nat(60), fc.nat(1), insert)
@@ -51,7 +51,7 @@ test("invalid UTF-8 and deep nesting are syntax errors", () => {
   assert.throws(() => parseJson(Buffer.from("[".repeat(100_000))), /nested more than 1000 levels/);
 });
 
-test("printJson keeps what JSON.stringify loses", () => {
+test("printJson prints NaN, -0, bigints, Maps and bytes, which JSON.stringify loses or rejects", () => {
   const value = { a: [Number.NaN, -0, 2n ** 64n], b: new Map([[1, Buffer.from("hi")]]), c: new Date(0), d: undefined };
   assert.equal(
     printJson(value),
@@ -66,7 +66,7 @@ test("parseLosslessJson returns an ExactNumber only where a double would be prin
   assert.deepEqual(plain, [12.3, 1000, 0.1 + 0.2, 9007199254740993n]);
 });
 
-test("parseLosslessJson returns the same for a text as the scanner does for its bytes", () => {
+test("parseLosslessJson returns the same result for a string and for its UTF-8 bytes", () => {
   const numbers = ["9007199254740993", "-1234567890.123456789012e2", "01234567890123456", "1234567890123456", "1e400"];
   const pieces = fc.constantFrom(...numbers, ...numbers, ...'[[]]{}""\\:,, ', '"__proto__":', '"\\u00001"', '"a":');
   const result = (json: string | Buffer) => outcome(() => printJson([parseLosslessJson(json)]));

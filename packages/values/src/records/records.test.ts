@@ -20,7 +20,7 @@ import {
 } from "../index.ts";
 import { extremes } from "../testing/index.ts";
 
-test("the samsa.types header can carry every type and any name, and is valid only in its topic", () => {
+test("the samsa.types header round-trips every type and field name, and is ignored in another topic", () => {
   const fields = [...extremes, { name: 'a "b", <2024>', type: parseType("date as text") }];
   const value = { kind: "struct", fields: fields.map(({ name, type }) => ({ name, type })) } as const;
   const header = Buffer.from(printTypesHeader({ topic: "orders", envelope: "debezium", value }));

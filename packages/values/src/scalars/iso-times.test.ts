@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { parseTimestamp, timestampText } from "./iso-times.ts";
 
-test("timestamps are printed and parsed like those of Date", () => {
+test("ISO timestamps are formatted and parsed as JavaScript's Date does", () => {
   fc.assert(
     fc.property(fc.date({ noInvalidDate: true }), (date) => {
       const text = date.toISOString();

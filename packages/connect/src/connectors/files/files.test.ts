@@ -226,7 +226,7 @@ test("a source with several files rejects only the lines with invalid bytes", as
   }
 });
 
-test("FileStreamSource waits for the end of a line", async () => {
+test("FileStreamSource emits a line only after its line break is written", async () => {
   save("buffered.log", "first\nprice=12");
   assert.deepEqual((await read({ file: "buffered.log" }, undefined, {}, fileStreamSource)).values, ["first"]);
 });
@@ -240,7 +240,7 @@ test("the first row of a single-column CSV file from pandas is read as the heade
   assert.deepEqual((await read({ file: "pandas.csv" })).values, [{ column_1: "0", price: "12.3" }]);
 });
 
-test("a CSV sink appends to a file whose header it has escaped", async () => {
+test("the CSV file sink reads back its own formula-escaped header and appends rows without a second header", async () => {
   for (const time of [1, 2]) {
     const sink = await openSink({ file: "escaped.csv" });
     await sink.write([recordOf({ "@timestamp": time })]);

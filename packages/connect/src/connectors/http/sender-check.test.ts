@@ -36,7 +36,7 @@ test("a Standard Webhooks signature covers id, timestamp and body, and expires",
     assert.match(signatureError(headers, body, rules("standard", [secret], lateMs)) ?? "", /signature.tolerance.ms/);
 });
 
-test("a Stripe signature is valid with any of the secrets, and only in the scheme v1", () => {
+test("a Stripe webhook signature is accepted with any configured secret, and only in the signature scheme v1", () => {
   const body = Buffer.from('{"id":"evt_1"}');
   const hex = createHmac("sha256", "whsec_new").update(`${seconds}.${body}`).digest("hex");
   const errorOf = (header: string, given = rules("stripe", ["whsec_old", "whsec_new"])) =>
@@ -48,12 +48,12 @@ test("a Stripe signature is valid with any of the secrets, and only in the schem
   assert.match(errorOf(`t=${seconds},v1=${hex}`, rules("stripe", ["whsec_new"], 400_000)) ?? "", /400 s/);
 });
 
-test("a sender without signatures may send any of the secrets", () => {
+test("the webhook source accepts any of its configured secrets in the Authorization header, and rejects others", () => {
   const results = ["a", "b", "c"].map((each) => hasSecret({ authorization: each }, rules("body", ["a", "b"])));
   assert.deepEqual(results, [true, true, false]);
 });
 
-test("a form keeps repeated names and __proto__, and an invalid escape is an error", () => {
+test("parseFormBody keeps repeated names and __proto__, and throws for an invalid percent escape", () => {
   const form = parseFormBody("a=1+%2B=%C3%A4&b&c=1&&c=2&__proto__=x");
   assert.equal(JSON.stringify(form), '{"a":"1 +=ä","b":"","c":["1","2"],"__proto__":"x"}');
   assert.throws(() => parseFormBody("a=%E4"), URIError);

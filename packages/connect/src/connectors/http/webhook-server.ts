@@ -1,7 +1,7 @@
 /**
  * Receives the requests of a webhook. Each waits for its response until the source says what has become of it.
  *
- * Invariant: only `answer` confirms a request. Without it the sender gets an error, and can send the request again.
+ * Invariant: only `respond` confirms a request. Without it the sender gets an error, and can send the request again.
  */
 // biome-ignore-start lint/style/noRestrictedImports: connectors reach other systems by sockets of their own
 import { once } from "node:events";
@@ -19,7 +19,7 @@ export interface WebhookRequest {
   readonly headers: RequestHeaders;
   readonly body: Buffer;
   /** Only the first response counts. */
-  answer(status: number, reason?: string): void;
+  respond(status: number, reason?: string): void;
 }
 
 const connectionsMax = 1000;
@@ -91,7 +91,7 @@ export class WebhookServer {
     const body = Buffer.concat(chunks);
     const error = isSigned(this.#rules) ? signatureError(headers, body, this.#rules) : undefined;
     if (error !== undefined) return refuse(request, response, [401, error]);
-    this.#received.push({ headers, body, answer: (status, reason) => result(response, [status, reason]) });
+    this.#received.push({ headers, body, respond: (status, reason) => result(response, [status, reason]) });
     this.#wake();
   }
 

@@ -130,7 +130,7 @@ export const webhookSource = source({
     let count = Number(offset?.requests ?? 0);
     const waiting: { readonly number: number; readonly request: WebhookRequest }[] = [];
     onCommitted(({ requests }) => {
-      while (waiting[0] !== undefined && waiting[0].number <= Number(requests)) waiting.shift()?.request.answer(200);
+      while (waiting[0] !== undefined && waiting[0].number <= Number(requests)) waiting.shift()?.request.respond(200);
     });
     await server.listen(address);
     try {
@@ -165,7 +165,7 @@ function recordOf(request: WebhookRequest, { format, key, headers: names }: Reco
     const value = request.headers[name.toLowerCase()];
     return value === undefined ? [] : [{ key: name, schema: text, value: String(value) }];
   });
-  const common = { headers, onRefused: (reason: string) => request.answer(400, reason) };
+  const common = { headers, onRefused: (reason: string) => request.respond(400, reason) };
   if (format === "bytes") return { ...common, value: { schema: bytes, value: body } };
   try {
     const content = utf8.decode(body);

@@ -73,7 +73,7 @@ test("mirrored records keep partition, key, headers, value and timestamp; new pa
   await producer.close();
 });
 
-test("the copy of a topic that is being restored is not closed to clients", async () => {
+test("the mirror does not copy the config samsa.restore.unfinished to the target topic", async () => {
   await kafka.admin().topics.create([{ name: "restored", configs: { "samsa.restore.unfinished": "a backup" } }]);
   const [described] = await kafka.admin().topics.describe(["restored"]);
   const targets = new TargetTopics({

@@ -27,7 +27,7 @@ const readable: MysqlValueModes = {
 const read = (text: string, value: unknown, modes = debezium): unknown =>
   columnCodec({ text, labels: [] }, modes)?.read(value);
 
-test("a snapshot query and the binlog decode to the same values", () => {
+test("MySQL values decode to the same result from a snapshot query and from the binlog", () => {
   for (const [type, queried, logged, expected] of [
     ["int(10) unsigned", "4294967295", 4_294_967_295, 4_294_967_295],
     ["bigint(20)", "-9223372036854775808", "-9223372036854775808", -9_223_372_036_854_775_808n],
@@ -41,7 +41,7 @@ test("a snapshot query and the binlog decode to the same values", () => {
   }
 });
 
-test("TIME values can be negative, and 0000-00-00 is not decoded as a date", () => {
+test("the MySQL source decodes negative TIME values, and decodes the date 0000-00-00 as null", () => {
   assert.equal(read("time(3)", "-100:00:01.500"), -360_001_500_000);
   assert.equal(read("time", "-10:20:30", readable), "-10:20:30Z");
   assert.equal(read("date", "0000-00-00"), null);
@@ -51,18 +51,18 @@ test("TIME values can be negative, and 0000-00-00 is not decoded as a date", () 
   assert.equal(columnCodec({ text: "geometry", labels: [] }, debezium), undefined);
 });
 
-test("a date with a zero month or day, or with a day after the end of its month, is reported", () => {
+test("the MySQL source reports an invalid date, such as 1987-05-00 or 1987-02-29", () => {
   const codec = columnCodec({ text: "date", labels: [] }, debezium, true);
   assert.match(String(codec?.differenceOf?.(null, "1987-05-00")), /written as null/);
   assert.match(String(codec?.differenceOf?.(null, "1987-02-29")), /no valid dates/);
   for (const value of [null, "1987-05-31"]) assert.equal(codec?.differenceOf?.(null, value), undefined);
 });
 
-test("a zero date in a NOT NULL column is the epoch", () => {
+test("the MySQL source decodes a zero date in a NOT NULL column as 1970-01-01", () => {
   assert.equal(columnCodec({ text: "datetime", labels: [] }, debezium, false)?.read("0000-00-00 00:00:00"), 0);
 });
 
-test("a source offset round-trips the row count of a transaction, prepared transactions and unfinished snapshots", () => {
+test("a MySQL source offset round-trips the row count of a transaction, prepared XA transactions and unfinished snapshots", () => {
   const at = { file: "binlog.000002", pos: 4711, gtids: "0-1-5" };
   const prepared = [{ ...at, xid: "78,,1", gtid: "0-1-4" }];
   const position = { ...initialPosition(at), rows: 3, prepared, unfinished: ["shop.a", "shop.b"], begun: ["shop.a"] };
@@ -90,7 +90,7 @@ test("a MariaDB column has the right type and encoding in each mode, and TIME is
   for (const [text, ...types] of expectations) assert.deepEqual([typeOf(text, debezium), typeOf(text, hex)], types);
 });
 
-test("an unsigned BIGINT that overflows to a negative value is reported", () => {
+test("the MySQL source reports an unsigned BIGINT that overflows to a negative value", () => {
   const codec = columnCodec({ text: "bigint(20) unsigned", labels: [] }, debezium);
   assert.equal(codec?.differenceOf?.(codec.read("9223372036854775807")), undefined);
   assert.match(String(codec?.differenceOf?.(codec.read("9223372036854775808"))), /negative/);
@@ -115,7 +115,7 @@ test("a Galera cluster with another UUID is detected as a different server; anot
   assert.match(differences.join(), /b2 has replaced a1/);
 });
 
-test("a GTID set of MySQL grows with tags, and a file position never becomes an incomplete set", () => {
+test("tagged GTIDs are added to a MySQL GTID set, and the set stays unknown if the position or a transaction has no GTID", () => {
   const uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
   assert.equal(withGtid(withGtid(emptyGtidSet, `${uuid}:1`), `${uuid}:ops:1`), `${uuid}:1:ops:1`);
   assert.deepEqual([withGtid("", `${uuid}:7`), withGtid(`${uuid}:1-6`, "")], ["", ""]);
@@ -131,7 +131,7 @@ test("a MySQL source offset within a transaction has Debezium's event and row, a
   assert.deepEqual(positionOf(offset)?.position, position);
 });
 
-test("binary JSON that is truncated, cyclic or of an unknown type is refused", () => {
+test("the MySQL source rejects binary JSON that is truncated, cyclic or of an unknown type", () => {
   assert.equal(read("json", Buffer.from("0b000000000000f03f", "hex")), "1.0");
   for (const hex of ["0c0561", "0201000700020000", "0d"])
     assert.throws(() => read("json", Buffer.from(hex, "hex")), /cannot be decoded/, hex);

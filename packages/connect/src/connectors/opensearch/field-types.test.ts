@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fieldType } from "./field-types.ts";
 
-test("a Protobuf wrapper, which is an object in the document, does not get the mapping of a single value", () => {
+test("the OpenSearch sink does not map a Protobuf wrapper message as a scalar field, because the document has an object", () => {
   const mappingOf = (value: unknown, encoding?: "wrapper") =>
     fieldType("note", { value, type: { kind: "string", encoding }, schema: undefined, sourceType: undefined }, value);
   assert.equal(mappingOf("A")?.type, "text");

@@ -53,7 +53,7 @@ test("isSafeTypeName accepts only valid PostgreSQL type names", () => {
     assert(!isSafeTypeName(text), text);
 });
 
-test("a value counts as rounded if its column stores fewer digits", () => {
+test("the PostgreSQL sink detects a value that is rounded because its column stores fewer digits", () => {
   for (const [value, name, typeText, expected] of [
     [1.234, "numeric", "numeric(10,2)", true],
     ["1.230", "numeric", "numeric(10,2)", false],
@@ -76,7 +76,7 @@ test("a value counts as rounded if its column stores fewer digits", () => {
   }
 });
 
-test("a time zone other than UTC counts as ignored in a column without one", () => {
+test("the PostgreSQL sink detects that a column without a time zone drops a value's non-UTC offset", () => {
   const isIgnored = (value: unknown, name = "timestamp") => isTimeZoneIgnored(value, { name } as Column);
   for (const zone of ["+02:00", ".5-0030", " CET", " GMT+0200", " PM Europe/Oslo"])
     assert(isIgnored(`2026-01-01T10:00:00${zone}`), zone);
@@ -85,7 +85,7 @@ test("a time zone other than UTC counts as ignored in a column without one", () 
   assert.deepEqual([isIgnored(["10:00+02"], "_time"), isIgnored("10:00+02", "timetz")], [true, false]);
 });
 
-test("Protobuf's wrappers and Avro's binary UUIDs are written as the values of their columns", () => {
+test("the PostgreSQL sink unwraps Protobuf wrapper messages and converts Avro's binary UUIDs for their columns", () => {
   const wrapper = (kind: "string" | "int64"): Schema => ({ type: "struct", logical: { kind, encoding: "wrapper" } });
   assert.equal(written({ value: "A" }, "text", wrapper("string")), '"A"');
   assert.equal(written({}, "text", wrapper("string")), '""');

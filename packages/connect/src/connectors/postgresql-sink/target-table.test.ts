@@ -63,7 +63,7 @@ async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> 
   return statements;
 }
 
-test("records that omit columns have the same result in one batch as in several", async () => {
+test("the PostgreSQL sink stores the same rows for records that omit columns, whether they come in one batch or several", async () => {
   const whole = { id: 1, a: 1, b: 2 };
   assert.deepEqual(await statementsFor({ id: 1, a: 1 }, { id: 1, b: 2 }), [["INSERT", whole]]);
   assert.deepEqual(await statementsFor({ id: 1, a: 1 }, null, { id: 1, b: 2 }), [
@@ -73,7 +73,7 @@ test("records that omit columns have the same result in one batch as in several"
   assert.deepEqual(await statementsFor(null, whole), [["INSERT", whole]]);
 });
 
-test("a record that omits a NOT NULL column is an UPDATE first, because ON CONFLICT would refuse it", async () => {
+test("the PostgreSQL sink tries UPDATE first for a record that omits a NOT NULL column, which an upsert would reject", async () => {
   const row = { id: 1, a: 1 };
   assert.deepEqual(await statementsFor(row), [
     ["UPDATE", row],

@@ -266,7 +266,7 @@ test("invalid UTF-8 in a string of Avro or proto2 is reported, and a valid U+FFF
 const readWithId = async (name: string, id: number, data: readonly number[]): Promise<Data> =>
   converterNamed(name).fromBytes("foreign", Buffer.from([0, 0, 0, 0, id, ...data]));
 
-test("decimals in the branches of an Avro union are read with their scale", async () => {
+test("the Avro converter reads decimals in the branches of a union with their scale", async () => {
   const price = { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 };
   const recordOf = (name: string, type: unknown) => ({ type: "record", name, fields: [{ name: "total", type }] });
   const bytes = [4, 4, 206];
@@ -283,7 +283,7 @@ test("decimals in the branches of an Avro union are read with their scale", asyn
   }
 });
 
-test("decimals that stay bytes within a recursive Avro record are reported", async () => {
+test("the Avro converter reports decimals that it leaves as bytes because they are in a recursive record", async () => {
   const price = { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 };
   const fields = [
     { name: "price", type: price },

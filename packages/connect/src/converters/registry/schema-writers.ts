@@ -49,7 +49,7 @@ export class SchemaWriters {
     this.#registry = new Registry(options.registry);
   }
 
-  /** Rejects with Unavailable if the registry cannot be asked. */
+  /** Rejects with ConverterUnavailableError if the registry cannot be reached. */
   write(topic: string, schema: Schema | undefined, value: unknown): Buffer | Promise<Buffer> {
     if (schema !== undefined) return this.#write(topic, schema, value, false);
     if (!this.#inferred.has(topic)) return this.#readNewest(topic).then(() => this.write(topic, schema, value));

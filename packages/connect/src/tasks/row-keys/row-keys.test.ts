@@ -134,7 +134,7 @@ const changes: readonly (readonly [StringMap, StringMap, boolean])[] = [
   [chain(unwrap, byEmail), chain(unwrap, mask("Value", "email"), byEmail), true],
 ];
 
-test("sources and sinks report changed transforms once, and only if these decide the key", async () => {
+test("sources and sinks warn once of duplicate rows if changed transforms alter the record key, and not otherwise", async () => {
   for (const [first, second, isChanged] of changes) {
     const { source, sink } = connectors();
     for (const run of [source, async (settings: StringMap) => (await sink(settings)).problems]) {
@@ -145,7 +145,7 @@ test("sources and sinks report changed transforms once, and only if these decide
   }
 });
 
-test("a source reports a converter that puts a text key in quotes", async () => {
+test("a source warns of duplicate rows if a new key converter puts string keys in quotes", async () => {
   const { source } = connectors();
   const text = chain(unwrap, byEmail, { type: "ExtractField$Key", field: "email" });
   await source(text);
@@ -153,7 +153,7 @@ test("a source reports a converter that puts a text key in quotes", async () => 
   assert.match(await source({ ...text, ...json }), /may have rows twice/);
 });
 
-test("a source reports a key schema that has another id or text", async (test) => {
+test("a source warns of duplicate rows if the id or the text of the key schema changes", async (test) => {
   const registry = new FakeRegistry();
   const port = await registry.listen(createRealWorld({ logger: silentLogger }));
   test.after(() => registry.close());
@@ -176,12 +176,12 @@ test("a source reports a key schema that has another id or text", async (test) =
   }
 });
 
-test("a source without a stored format compares its keys with the last ones of the topic", async () => {
+test("a source without a stored key format detects a changed format from the last keys in the topic", async () => {
   assert.equal(await connectors().source({}), "");
   assert.match(await connectors().source({ "key.converter": "json" }), /may have rows twice/);
 });
 
-test("a sink reports another key converter, also at a deletion, unless it has another target", async () => {
+test("a sink warns of duplicate rows if its key converter changes, even at a tombstone, unless its target changes too", async () => {
   const { sink } = connectors();
   const text = { "key.converter": "bytes" };
   await sink({});
@@ -190,7 +190,7 @@ test("a sink reports another key converter, also at a deletion, unless it has an
   assert.match((await sink({ "key.converter": "text" })).problems, /may have rows twice/);
 });
 
-test("deletions are reported if they lack the key that a transform gives to rows", async () => {
+test("sources and sinks warn if a transform builds the key from a field that delete events lack", async () => {
   for (const [fields, expected] of [
     ["email", /deletions lack/],
     ["id", /^$/],
@@ -204,7 +204,7 @@ test("deletions are reported if they lack the key that a transform gives to rows
   }
 });
 
-test("a tombstone has the table of its topic's envelopes, also after a restart", async () => {
+test("a sink assigns a tombstone to the table of the preceding change events in its topic, also after a restart", async () => {
   const { sink } = connectors();
   await sink({}, [event("c", "Users 2")]);
   assert.deepEqual(await sink({}, [event("tombstone")]), { problems: "", tables: ["Users 2"] });
@@ -245,14 +245,14 @@ test("a truncate record does not apply to a target that has the same table of an
   assert.equal(isMerged(await run(routedTo("users"), [from("west.public.users", "t")]), "${schema}.${table}"), true);
 });
 
-test("a topic without records no longer counts as shared with its earlier tables", async () => {
+test("an empty topic is not treated as shared between tables, even if another table was routed to it earlier", async () => {
   const { run } = connectors();
   await run(routedTo("empty"), [from("a", "c")]);
   await run(routedTo("empty"), [from("b", "c")]);
   assert.equal(isMerged(await run(routedTo("empty"), [from("b", "t")])), false);
 });
 
-test("a table has earlier rows if its changes were routed to a topic with records", async () => {
+test("a source table counts as already written if its changes were routed to a topic that has records", async () => {
   const { routing } = await connectors().run(routedTo("users"), [from("a", "r")]);
   const context = { kafka, ...routing };
   assert.equal(await hasEarlierRows(context, "a"), true);

@@ -118,7 +118,7 @@ test("malicious JSON Schemas are compared in bounded time", () => {
   assert(performance.now() - startedMs < 10_000);
 });
 
-test("unevaluatedProperties closes an object, unless subschemas may evaluate more", () => {
+test("unevaluatedProperties=false makes a JSON Schema object closed, unless subschemas may evaluate more properties", () => {
   const schemaOf = (properties: object, more: object = {}) => {
     const $schema = "https://json-schema.org/draft/2020-12/schema";
     const schema = JSON.stringify({ $schema, properties, unevaluatedProperties: false, ...more });

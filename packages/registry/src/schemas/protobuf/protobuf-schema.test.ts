@@ -219,7 +219,7 @@ test("a new Protobuf schema with invalid field numbers is rejected", () => {
     assert.throws(() => parse(contact(`message In { bool a = ${number}; }`)), /In\.a has the number/);
 });
 
-test("the files of google/type are built in, with their own imports", () => {
+test("a Protobuf schema can import the google/type files without references", () => {
   const files = Object.keys(googleTypes).map((name) => `import "google/type/${name}.proto";`);
   const body = "google.type.Money a = 1; google.type.Interval b = 2;";
   assert.match(parse(contact(body, files.join(""))).canonicalText, /google\.type\.Money a/);
@@ -245,7 +245,7 @@ test("Protobuf message indexes count map entry types at their position in the de
   assert.deepEqual([...incompatibilities(ofJava, plain), ...incompatibilities(plain, ofJava)], []);
 });
 
-test("a stored schema is parsed although its messages exceed the limit for new ones", () => {
+test("a stored Protobuf schema is parsed even if its messages exceed the size limit for new schemas", () => {
   // Statements count towards the limit, and these are quicker to parse than fields.
   const schema = contact(Array.from({ length: 5100 }, (_, index) => `reserved ${index + 1};`).join(""));
   const source = { schemaType: "PROTOBUF", schema, references: [], dependencies: new Map() } as const;
@@ -253,7 +253,7 @@ test("a stored schema is parsed although its messages exceed the limit for new o
   assert.throws(() => parseSchema(source, { isStored: true, isLimited: true }), /one may have 5000 fields/);
 });
 
-test("a message with too many fields is refused before it is parsed", () => {
+test("a Protobuf message with too many fields is rejected before it is parsed", () => {
   const fields = Array.from({ length: 5100 }, (_, index) => `bool f${index} = ${index + 1} [json_name = "}"]; // }\n`);
   for (const body of [fields.join(""), fields.map((field, index) => `oneof o${index} { ${field} }`).join("")])
     assert.throws(() => parse(contact(body)), /one may have 5000 fields/);

@@ -36,7 +36,7 @@ export function lookupKeysOf({ from, joins, where }: Select, context: PlanContex
   return relation.keys.length === 0 ? undefined : keys;
 }
 
-/** Throws a Refusal if a query over a table may need a full scan. */
+/** Throws StatementError if a query over a table may need a full scan. */
 export function requireKeys(select: Select, context: PlanContext): void {
   const sources = [select.from, ...select.joins.map(({ source }) => source)];
   const table = sources.find(({ name }) => context.source(name).kind === "TABLE");

@@ -19,7 +19,7 @@ import type { IntrospectionContext } from "./introspection-context.ts";
 import { describePlanned, describeQuery } from "./query-info.ts";
 import { schemaInfo } from "./schema-info.ts";
 
-/** Throws a Refusal if the statement is invalid, or has no query. */
+/** Throws StatementError if the statement is invalid, or has no query. */
 export function explain({ what }: Explain, context: IntrospectionContext): DescribedQuery {
   const { state, session } = context;
   if (what.type === "query id") return describeQuery(findQuery(what.id, state.catalogue), context);

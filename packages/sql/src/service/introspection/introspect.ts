@@ -29,7 +29,7 @@ export function isIntrospection(statement: Statement): statement is Introspectio
   return types.has(statement.type);
 }
 
-/** Rejects with a Refusal if the object does not exist, and with an Error if no broker responds. */
+/** Rejects with StatementError if the object does not exist, and with an Error if no broker responds. */
 export async function introspect(
   statement: IntrospectionStatement,
   context: IntrospectionContext,

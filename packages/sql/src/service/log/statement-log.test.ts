@@ -24,7 +24,7 @@ class ModelTopic {
   readonly values: string[] = [];
   readonly #pause: Pause;
   /** Called before a record is stored. */
-  beforeSend: (value: string) => "stored" | "lost" | "answer lost" = () => "stored";
+  beforeSend: (value: string) => "stored" | "lost" | "response lost" = () => "stored";
 
   constructor(pause: Pause) {
     this.#pause = pause;
@@ -52,7 +52,7 @@ class ModelTopic {
         const outcome = this.beforeSend(value);
         if (outcome !== "lost") values.push(value);
         await pause();
-        if (outcome !== "stored") throw new Error("no answer");
+        if (outcome !== "stored") throw new Error("no response");
       },
       close: async () => {},
       deleted: () => {
@@ -99,7 +99,7 @@ test("if several servers create the same name concurrently, all servers agree on
     const topic = new ModelTopic(async () => {
       for (let turns = random.integer(4); turns >= 0; turns--) await immediately();
     });
-    topic.beforeSend = () => (random.integer(10) === 0 ? "answer lost" : "stored");
+    topic.beforeSend = () => (random.integer(10) === 0 ? "response lost" : "stored");
     const servers = [0, 1, 2].map(() => new Server(topic, random));
     await Promise.all(servers.map(({ log }) => log.open()));
     const names = ["A", "B", "C"];
@@ -121,7 +121,7 @@ test("a statement that could not be stored fails, and the next statement is acce
   const server = new Server(topic);
   await server.log.open();
   topic.beforeSend = () => "lost";
-  await assert.rejects(server.make("A", "me"), /could not be stored: no answer/);
+  await assert.rejects(server.make("A", "me"), /could not be stored: no response/);
   topic.beforeSend = () => "stored";
   assert.equal(await server.make("A", "me"), true);
   await server.log.close();

@@ -29,7 +29,7 @@ export interface InferenceContext {
   readonly recordsOf: (topic: string) => Promise<readonly SampleRecord[]>;
 }
 
-/** Returns other statements unchanged. Rejects with a Refusal if nothing can be inferred. */
+/** Returns other statements unchanged. Rejects with StatementError if nothing can be inferred. */
 export async function inferSource(statement: Statement, context: InferenceContext): Promise<Statement> {
   if (statement.type !== "create source") return statement;
   if (statement.isIfNotExists && context.catalogue.sources.has(statement.name.name)) return statement;

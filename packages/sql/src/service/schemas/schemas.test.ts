@@ -170,7 +170,7 @@ test("a CDC table with several partitions is joined by its key, and DESCRIBE war
 const templateOf = (text: string): TemplateStringsArray => Object.assign([text], { raw: [text] });
 
 for (const guarantee of ["exactly_once_v2", "at_least_once"])
-  test(`with ${guarantee}, each row of a stream finds the earlier row of a database's table`, async () => {
+  test(`with ${guarantee}, a stream-table join finds the earlier CDC table row for each stream row`, async () => {
     const [table, stream, result] = [`items_${guarantee}`, `sales_${guarantee}`, `sold_${guarantee}`];
     await kafka.admin().topics.create([table, stream].map((name) => ({ name, partitions: 3 })));
     await using producer = kafka.producer();
@@ -271,7 +271,7 @@ test("on a SQL server without a user-defined function, the queries that depend o
   assert.deepEqual([...failed].sort(), ["ADDED", "DOWNSTREAM", "REMOVED"]);
 });
 
-test("after a DROP that a server cannot execute, the source's query fails instead of writing its rows again", async () => {
+test("if a server cannot execute a DROP, the dropped stream's query fails there instead of writing its rows again", async () => {
   const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "dropped" };
   const functions = [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")];
   {
@@ -306,7 +306,7 @@ test("a server that cannot execute an INSERT INTO query refuses DROP until the q
   await second.run`DROP STREAM merged;`;
 });
 
-test("a server without a registry says so if it cannot infer the columns of a topic", async () => {
+test("a SQL server without a schema registry names the missing registry when it cannot infer a topic's columns", async () => {
   await kafka.producer().send("with-schema", { value: Buffer.from([0, 0, 0, 0, 1, 14]) });
   await using plain = await openSql({
     brokers: node.bootstrapServers,
@@ -317,7 +317,7 @@ test("a server without a registry says so if it cannot infer the columns of a to
   await assert.rejects(plain.run`CREATE STREAM inferred WITH (KAFKA_TOPIC = 'with-schema');`, /has no schema registry/);
 });
 
-test("on a server without a user-defined overload, a statement with it does not use the built-in function", async () => {
+test("a SQL server that lacks a user-defined overload does not fall back to the built-in function of the same name", async () => {
   const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "overloaded" };
   const functions = [scalar("SQRT", ["INT"], "DOUBLE", () => -1)];
   await using first = await openSql({ ...options, functions });

@@ -210,7 +210,7 @@ test("the file source resumes from legacy offsets without a file id or checksum,
   }
 });
 
-test("a file that was rotated and compressed while the source was stopped is reported", async () => {
+test("the file source reports a file that was rotated and compressed while it was stopped", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -221,7 +221,7 @@ test("a file that was rotated and compressed while the source was stopped is rep
   assert.match(folder.problem, /Lines after byte 4 .* app\.log\.1\.gz/);
 });
 
-test("files that were rotated after a compressed one are reported as unread", async () => {
+test("the file source reports files as unread if they were rotated after a compressed one", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -233,7 +233,7 @@ test("files that were rotated after a compressed one are reported as unread", as
   assert.match(folder.problem, /files that were rotated after it/);
 });
 
-test("lines lost while the file source was stopped are reported, even after another restart", async () => {
+test("the file source still reports lines that were lost while it was stopped after another restart", async () => {
   const cases: readonly (readonly [change: (folder: Folder) => void, expected: RegExp])[] = [
     [(folder) => fs.rmSync(folder.pathOf("app.log")), /deleted or moved while .* after byte 4/],
     [(folder) => folder.replace("app.log", "other\n"), /replaced or truncated while .* after byte 4/],

@@ -17,20 +17,20 @@ function documentWith(type: number, hex: string): Buffer {
   return Buffer.from([value.length + 8, 0, 0, 0, type, 0x61, 0, ...value, 0]);
 }
 
-test("a document keeps its types, the order of its fields, and names that look like types", () => {
+test("a BSON document round-trips through Extended JSON with its types, field order and field names such as $date", () => {
   const json =
     '{"b": 1,"7": 1.0,"__proto__": {"$numberLong": "1"},"c": [-0.0,{"$date": -1}],"d": {"\\u0024date": 5},"e": {"$binary": "AP8=","$type": "02"}}';
   assert.equal(jsonOf(bytesOf(json)), json);
   assert.deepEqual(driver.BSON.deserialize(bytesOf(json)).d, { $date: 5 });
 });
 
-test("keys have Debezium's relaxed form", () => {
+test("relaxed Extended JSON formats dates and longs as Debezium does in MongoDB record keys", () => {
   const json = '{"a": [{"$date": 1120},{"$date": 10000},{"$numberLong": "9007199254740993"}]}';
   const dates = '{"$date": "1970-01-01T00:00:01.12Z"},{"$date": "1970-01-01T00:00:10Z"}';
   assert.equal(jsonOf(bytesOf(json), "relaxed"), `{"a": [${dates},9007199254740993]}`);
 });
 
-test("values that the driver cannot write are read, and refused by name in the sink", () => {
+test("BSON values that the MongoDB driver cannot write are converted to JSON, and converting them back throws", () => {
   const pointer = jsonOf(documentWith(12, `020000006300${"ab".repeat(12)}`));
   assert.equal(pointer, `{"a": {"$dbPointer": {"$ref": "c","$id": {"$oid": "${"ab".repeat(12)}"}}}}`);
   assert.throws(() => bytesOf(pointer), /deprecated type \$dbPointer/);
@@ -40,14 +40,14 @@ test("values that the driver cannot write are read, and refused by name in the s
   assert.throws(() => jsonOf(documentWith(2, "02000000ff00")), /not valid UTF-8/);
 });
 
-test("the id of a row is short, and differs for values of different types", () => {
+test("a MongoDB _id round-trips through its row key, and ids of different BSON types get different keys", () => {
   const hex = "65ab00000000000000000001";
   const ids = [`{"$oid": "${hex}"}`, `"${hex}"`, "1", '"1"', '"ada"', '""', "null", '"null"'];
   assert.deepEqual(ids.map(rowIdOf), [hex, `"${hex}"`, "1", '"1"', "ada", '""', "null", '"null"']);
   for (const id of ids) assert.deepEqual(parseDocumentId(driver, rowIdOf(id)), parseExtendedJson(driver, id));
 });
 
-test("a URL cannot use the worker's files or its cloud credentials", () => {
+test("a MongoDB URL is rejected if it names a local file or uses the worker's cloud credentials", () => {
   assert.equal(mongoUrlError("mongodb+srv://app:p@a,b/shop?tls=true&authMechanism=SCRAM-SHA-256"), undefined);
   assert.match(mongoUrlError("mongodb://a/?tlsCAFil%65=ca.pem") ?? "", /cannot name files/);
   assert.match(mongoUrlError("mongodb://a?AUTHMECHANISM=MONGODB-AWS") ?? "", /with a password/);

@@ -81,7 +81,7 @@ export function isKeyRedefined(
   customKey: readonly string[],
 ): boolean {
   const keyOf = ({ columns, key }: TableFingerprint, custom: readonly string[]): readonly ColumnMark[] => {
-    const chosen = custom.flatMap((wanted) => columns.filter(([, name]) => name === wanted));
+    const chosen = custom.flatMap((keyName) => columns.filter(([, name]) => name === keyName));
     return chosen.length > 0 ? chosen : columns.filter(([position]) => key.includes(position));
   };
   const before = keyOf(earlier, earlier.customKey ?? customKey);

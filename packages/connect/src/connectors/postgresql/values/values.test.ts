@@ -96,7 +96,7 @@ test("a numeric without a declared scale is encoded with its own scale, in two's
   assert.deepEqual(bytes("0"), [0, "00"]);
 });
 
-test("the defaults of samsa connect add produce human-readable values", () => {
+test("with the defaults of samsa connect add, the PostgreSQL source writes human-readable values", () => {
   assert.equal(read("numeric", "12.30", readable, numeric(10, 2)), "12.30");
   assert.equal(read("date", "2026-12-20", readable), "2026-12-20Z");
   assert.equal(read("date", "0044-03-15 BC", readable), "-0043-03-15Z");
@@ -125,7 +125,7 @@ test("a varbit keeps its leading zeros as a string, and their loss is reported i
   );
 });
 
-test("in every mode, the type of a column decodes its JSON to the same value", () => {
+test("in every handling mode, the declared type of a PostgreSQL column decodes its JSON to the same value", () => {
   const times = ["adaptive_time_microseconds", "connect", "microseconds", "nanoseconds"] as const;
   const allModes: readonly ValueModes[] = [
     debezium,
@@ -169,7 +169,7 @@ test("a value that its schema cannot represent is rejected, also inside an array
   assert.deepEqual([misfitOf("numeric", "NaN", readable), misfitOf("numeric[]", "{1,NULL}")], ["fits", "fits"]);
 });
 
-test("a timetz that is not in UTC is reported, since it loses its time zone", () => {
+test("the PostgreSQL source reports a timetz value that is not in UTC, because its offset is lost", () => {
   const codec = codecOfType(type("timetz"), -1, debezium);
   assert.match(String(codec?.lossOf?.("12:00:00+00:30")), /written in UTC/);
   assert.equal(codec?.lossOf?.("12:00:00+00"), undefined);
